@@ -2,6 +2,7 @@ import type { AccessChange } from '../src/access/access-change.js'
 import type { AccessScope } from '../src/access/access-scope.js'
 import { isWholeRegistry } from '../src/access/access-scope.js'
 import { displayScope } from '../src/access/display-name.js'
+import { scopedRolesOf, type TokenScopes } from '../src/access/token-scopes.js'
 import { identityText, type TrustedIdentity } from '../src/access/trusted-identity.js'
 
 /** Says what a change to access did, as in `ada made bob a publisher in acme/`. Everything but its subject. */
@@ -15,7 +16,7 @@ export function changeInWords(change: AccessChange): string {
       return `added a key to ${change.name}`
     case 'createToken':
     case 'createServiceToken':
-      return `made a token for ${change.name}, which can ${change.role === 'reader' ? 'read' : `publish in ${placeOf(change.scope)}`}`
+      return `made a token for ${change.name}, which can ${tokenInWords(change)}`
     case 'grantRole':
       return `made ${change.name} ${change.role === 'owner' || change.role === 'admin' ? 'an' : 'a'} ${change.role} of ${placeOf(change.scope)}`
     case 'withdrawRole':
@@ -67,6 +68,8 @@ export function changeInWords(change: AccessChange): string {
       return `opened ${placeOf(change.scope)} to all readers`
     case 'linkPrefix':
       return `linked ${change.prefix} to ${placeOf(change.scope)}`
+    case 'extendLink':
+      return `extended the tokens, CI jobs and retention rules of ${placeOf(change.scope)} to ${change.prefix}`
     case 'unlinkPrefix':
       return `unlinked ${change.prefix} from ${placeOf(change.scope)}`
     case 'allowBackup':
@@ -96,4 +99,12 @@ export function jobInWords({ issuer, claims }: TrustedIdentity): string {
 
 function placeOf(scope: AccessScope): string {
   return isWholeRegistry(scope) ? 'the whole registry' : displayScope(scope)
+}
+
+function tokenInWords(token: TokenScopes): string {
+  if (token.role === 'reader' && token.further === undefined) return 'read'
+  const parts = scopedRolesOf(token).map(
+    ({ role, scope }) => `${role === 'reader' ? 'read' : 'publish in'} ${placeOf(scope)}`,
+  )
+  return parts.join(' and ')
 }

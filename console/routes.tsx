@@ -21,7 +21,7 @@ import { searchResults } from './pages/search.js'
 import { readSetup, SetupPage } from './pages/setup.js'
 import { readStart, StartPage } from './pages/start.js'
 import { Readmes } from './readmes.js'
-import { rightsOf } from './rights.js'
+import { type Rights, rightsOf } from './rights.js'
 import { accountRoutes } from './routes/account-routes.js'
 import { adminRoutes } from './routes/admin-routes.js'
 import { affectedRoutes } from './routes/affected-routes.js'
@@ -69,7 +69,7 @@ export function consolePages(folder: string): (parts: GatewayParts) => FastifyPl
   return (parts) => async (app) => {
     const path = (below: string, request: FastifyRequest) =>
       `${new URL(parts.url('', request)).pathname.replace(/\/$/, '')}${below}`
-    const siteFor = (request: FastifyRequest, me?: WhoAmI): Site => ({
+    const siteFor = (request: FastifyRequest, me?: WhoAmI, links?: Rights['links']): Site => ({
       url: parts.url('', request),
       path: (below) => path(below, request),
       asset: (file) => path(`/assets/${assets.name(file)}`, request),
@@ -77,7 +77,7 @@ export function consolePages(folder: string): (parts: GatewayParts) => FastifyPl
       clusterId: me?.clusterId,
       viewer: me?.account,
       viewerUntilMs: me?.accountUntilMs,
-      rights: rightsOf(me?.roles ?? [], parts.clock.wallMs()),
+      rights: rightsOf(me?.roles ?? [], parts.clock.wallMs(), links),
     })
     /** For the error page, if a page fails. */
     const viewers = new WeakMap<FastifyRequest, WhoAmI | undefined>()
@@ -93,7 +93,7 @@ export function consolePages(folder: string): (parts: GatewayParts) => FastifyPl
       const visit = await visitWithSession(() => parts.callerOf(request), read)
       viewers.set(request, visit?.me)
       if (visit !== undefined)
-        return sendPage(request, reply, siteFor(request, visit.me), await visit.page, status)
+        return sendPage(request, reply, siteFor(request, visit.me, visit.links), await visit.page, status)
       // Whoever signed in a while ago reads on like everybody else.
       reply.header('set-cookie', sessionCookies(undefined, request, new URL(parts.url('', request))))
       return sendPage(request, reply, siteFor(request), await read(parts.anonymous), status)
@@ -171,14 +171,20 @@ export function consolePages(folder: string): (parts: GatewayParts) => FastifyPl
 async function visitWithSession(
   enter: () => GatewayCaller,
   read: (caller: GatewayCaller) => Promise<VNode>,
-): Promise<{ readonly page: Promise<VNode>; readonly me?: WhoAmI } | undefined> {
+): Promise<
+  { readonly page: Promise<VNode>; readonly me?: WhoAmI; readonly links?: Rights['links'] } | undefined
+> {
   let page: Promise<VNode> | undefined
   try {
     const caller = enter()
     page = read(caller)
     // If both fail, the session is the reason.
     page.catch(() => {})
-    return { page, me: await caller.client.access.whoAmI() }
+    const me = await caller.client.access.whoAmI()
+    // Links change what a page offers only to those who publish in a namespace.
+    if (!me.roles.some(({ role, scope }) => role !== 'reader' && scope.endsWith('/'))) return { page, me }
+    const settings = await ifThere(caller.client.people.links({ consistency: 'stale' }))
+    return { page, me, links: settings?.links ?? [] }
   } catch (error) {
     if (!(error instanceof MarketplaceError)) throw error
     if (error.reason === 'KEY_REVOKED' || error.reason === 'CALLER_UNKNOWN') return undefined

@@ -1,6 +1,7 @@
 import { TOKEN_ROLES } from '../../src/access/access-change.js'
 import type { ShownAccount, WhoAmI } from '../../src/client/calls/access-answers.js'
 import { AskedChange, Checkbox, Choice, DaysField, Field, FoldedChange, ScopeField } from '../change-form.js'
+import { scopeField } from '../forms/token-scopes.js'
 import { cellsOfUse, MadeToken, placeInWords } from '../pages/account-parts.js'
 import { Link } from '../parts.js'
 import { useSite } from '../site.js'
@@ -23,14 +24,18 @@ export function TokensPage({
         columns={['Service', 'Role', 'Scope', 'Made by', 'Last used', 'Expires', '']}
         empty="There is none yet. Create one for each CI job."
         rows={serviceTokens(accounts).map((token) => {
-          const { name, keyId, role, scope, backup, untilMs = 0 } = token
+          const { name, keyId, role, scope, further = [], abilities = [], backup, untilMs = 0 } = token
+          const flags = Object.fromEntries(abilities.map((ability) => [ability, 'on']))
           const [used, expires] = cellsOfUse(token)
           return [
             <>
               <Link to={`/accounts/${name}`}>{name}</Link> <code class="soft below">{keyId}</code>
             </>,
             `${role}${backup ? ', backups' : ''}`,
-            placeInWords(scope),
+            [
+              placeInWords(scope),
+              ...further.map((each) => `${each.role} in ${placeInWords(each.scope)}`),
+            ].join(', '),
             token.createdBy,
             used,
             <>
@@ -45,7 +50,7 @@ export function TokensPage({
                 label="Rotate"
                 title={`Rotate the token ${keyId} of ${name}`}
                 change="createServiceToken"
-                values={{ name, role, scope, ...(backup && { backup }) }}
+                values={{ name, role, scope: scopeField(token), ...flags, ...(backup && { backup }) }}
                 fields={
                   <>
                     <DaysField value="90" required />

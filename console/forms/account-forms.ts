@@ -1,4 +1,5 @@
 import { command, type Form, flag, linesOf, option, scopeOf, sign, untilOf } from './form.js'
+import { scopeArguments, scopeOptions } from './token-scopes.js'
 import { readTypedKey } from './typed-key.js'
 
 const grantRole: Form = {
@@ -83,15 +84,14 @@ export const ACCOUNT_FORMS = {
       command(
         'token create',
         [label || 'LABEL'],
-        [...option('role', role), ...option('scope', scope), ...option('until', days)],
+        [...option('role', role), ...scopeOptions(scope), ...option('until', days)],
       ),
     ],
     send: async (typed, signing) =>
       sign(signing, 'createToken', {
         name: typed.name,
         publicKey: await signing.newToken(),
-        role: typed.role,
-        scope: scopeOf(typed),
+        ...scopeArguments(typed),
         label: typed.label,
         until: untilOf(typed, signing),
       }),

@@ -1,4 +1,6 @@
+import { TOKEN_ABILITIES, withAbilities } from '../../src/access/token-abilities.js'
 import { type Form, flag, option, scopeOf, sign, untilOf } from './form.js'
+import { scopeArguments, scopeOptions } from './token-scopes.js'
 
 const member = (verb: string, action: string): Form => ({
   commands: ({ team = '', name }) => [['team', verb, team, name || 'NAME']],
@@ -35,26 +37,29 @@ export const PEOPLE_FORMS = {
   },
   /** With `replaces`, it then revokes that token. */
   createServiceToken: {
-    commands: ({ name, role, scope, days, backup, replaces }) => [
+    commands: ({ name, role, scope, days, backup, scan, advisories, noDelete, replaces }) => [
       [
         'token',
         'create',
         name || 'NAME',
         '--service',
         ...option('role', role),
-        ...option('scope', scope),
+        ...scopeOptions(scope),
         ...option('until', days),
         ...flag('backup', backup),
+        ...flag('scan', scan),
+        ...flag('advisories', advisories),
+        ...flag('no-delete', noDelete),
       ],
       ...(replaces ? [['token', 'revoke', replaces]] : []),
     ],
     async send(typed, signing) {
-      const { name, role, backup, replaces } = typed
+      const { name, backup, replaces } = typed
       await sign(signing, 'createServiceToken', {
         name,
-        role,
         label: name,
-        scope: scopeOf(typed),
+        ...scopeArguments(typed),
+        ...withAbilities(TOKEN_ABILITIES.filter((ability) => typed[ability] !== undefined)),
         until: untilOf(typed, signing),
         publicKey: await signing.newToken(),
         backup: backup === undefined ? undefined : true,

@@ -4,7 +4,7 @@ import { displayScope } from '../../src/access/display-name.js'
 import type { AccessMode } from '../../src/access/mode.js'
 import { ROLES } from '../../src/access/role.js'
 import type { ShownAccount, ShownAccountKey } from '../../src/client/calls/access-answers.js'
-import { effectiveScopes } from '../../src/client/calls/token-rights.js'
+import { publishingScopes } from '../../src/client/calls/token-rights.js'
 import { PASSWORD_LABEL } from '../../src/client/password.js'
 import { AskedChange, ChangeForm, Choice, DaysField, KeyField, ScopeField } from '../change-form.js'
 import { Age, Command, Day, LastUse, Link } from '../parts.js'
@@ -133,7 +133,7 @@ export function TokensPart({ account, rights, isOwn, mode }: AccountPart & { rea
   const { name, keys, ended, roles, teamRoles } = account
   const { nowMs } = useSite()
   const publishesIn = ({ token }: ShownAccountKey) =>
-    token?.role === 'publisher' ? effectiveScopes([...roles, ...teamRoles], token, { mode, nowMs }) : []
+    token ? publishingScopes([...roles, ...teamRoles], token, { mode, nowMs, links: rights.links }) : []
   const all = keys.filter(({ token }) => token !== undefined)
   const isSession = ({ token }: ShownAccountKey) => token?.label === SESSION_LABEL
   const sessions = all.filter((key) => isSession(key) && (key.untilMs ?? 0) > nowMs)

@@ -1,4 +1,5 @@
 import type { ComponentChildren } from 'preact'
+import type { NamespaceLink } from '../../src/access/people/namespace-links.js'
 import type { ShownAccount, WhoAmI } from '../../src/client/calls/access-answers.js'
 import type { ShownTeam } from '../../src/client/calls/people-calls.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
@@ -19,19 +20,25 @@ export interface AccountData {
   readonly account: ShownAccount
   /** Set if the account is a team with members. */
   readonly team?: ShownTeam | undefined
+  readonly links: readonly NamespaceLink[]
 }
 
 /** @throws ACCOUNT_UNKNOWN, CALLER_UNKNOWN */
 export async function readAccount({ client }: GatewayCaller, name: string): Promise<AccountData> {
   const [me, account] = await Promise.all([client.access.whoAmI(), client.access.account(name)])
   const [team] = account.hasMembers && !account.ended ? await client.people.teams(name) : []
-  return { me, account, team }
+  const { links } = await client.people.links()
+  return { me, account, team, links }
 }
 
 /** The account of the reader. */
-export function OwnAccountPage({ me, account }: AccountData) {
+export function OwnAccountPage({ me, account, links }: AccountData) {
   const { nowMs } = useSite()
-  const part = { account, rights: rightsOf([...account.roles, ...account.teamRoles], nowMs), isOwn: true }
+  const part = {
+    account,
+    rights: rightsOf([...account.roles, ...account.teamRoles], nowMs, links),
+    isOwn: true,
+  }
   return (
     <Layout title={account.name} place="account" signsFor={me.clusterId}>
       <header class="heading">
@@ -133,10 +140,10 @@ export function PeopleFrame({
 }
 
 /** The account of somebody else. */
-export function AccountPage({ me, account, team }: AccountData) {
+export function AccountPage({ me, account, team, links }: AccountData) {
   const { nowMs } = useSite()
   const { name, kind, ended, hasMembers } = account
-  const part = { account, rights: rightsOf(me.roles, nowMs), isOwn: false }
+  const part = { account, rights: rightsOf(me.roles, nowMs, links), isOwn: false }
   return (
     <PeopleFrame me={me} name={name}>
       <section>

@@ -1,11 +1,11 @@
 import { displayNamespace } from '../../src/access/display-name.js'
+import { scopesOf } from '../../src/access/name-scopes.js'
 import { rangeMatcher } from '../../src/client/deprecation-range.js'
 import { MarketplaceError } from '../../src/model/error.js'
 import { FORMATS, managerOf } from '../../src/model/format.js'
 import type { PackageVersion } from '../../src/model/metadata.js'
 import { hasFiles } from '../../src/model/name-prefix.js'
 import { packageKey } from '../../src/model/package-id.js'
-import { namespacesOf } from '../../src/model/prefix-scope.js'
 import { LATEST_TAG } from '../../src/model/tag-name.js'
 import { AskedChange, Field, FoldedChange } from '../change-form.js'
 import type { PackageData } from '../pages/package-data.js'
@@ -28,7 +28,7 @@ interface Props {
 
 export function PackageSettingsPage(props: Props) {
   const { data, settings } = props
-  const namespace = settings.linked ?? data.ref.namespace ?? namespacesOf(data.ref)[0]
+  const namespace = settings.linked ?? data.ref.namespace ?? scopesOf({ links: settings.links }, data.ref)[0]
   const { rights } = useSite()
   return (
     <PackageFrame data={data} part="settings" signsFor={settings.me.clusterId}>

@@ -1,4 +1,5 @@
-import { type AccessScope, coversScope, parseAccessScope } from '../../src/access/access-scope.js'
+import { type AccessScope, parseAccessScope } from '../../src/access/access-scope.js'
+import { isInScope } from '../../src/access/name-scopes.js'
 import { includesRole, type Role } from '../../src/access/role.js'
 import type { PackageOwner } from '../../src/model/package-description.js'
 import type { Site } from '../site.js'
@@ -18,19 +19,18 @@ export interface Ownership {
   /** Set if a package in a namespace has owners by key of its own: those of the namespace. */
   readonly above?: readonly PackageOwner[] | undefined
   readonly restricted?: boolean | undefined
-  /** The namespace that its prefix is linked to. */
-  readonly linked?: string | undefined
 }
 
 export function powersIn(
   { viewer, rights }: Pick<Site, 'viewer' | 'rights'>,
   scope: AccessScope,
-  { owners, above, restricted, linked }: Ownership,
+  { owners, above, restricted }: Ownership,
 ): Powers {
+  // A link gives a say over packages, but none over a prefix.
+  const links = scope.name === undefined ? [] : rights.links
   const roles = rights.roles.filter(
     (each) =>
-      (coversScope(parseAccessScope(each.scope), scope) ||
-        (linked !== undefined && each.scope === `${linked}/`)) &&
+      isInScope({ links }, scope, parseAccessScope(each.scope)) &&
       !(restricted && each.scope === '*' && each.role !== 'admin'),
   )
   const has = (needed: Role, among = roles) => among.some(({ role }) => includesRole(role, needed))

@@ -1,5 +1,6 @@
-import { type AccessScope, coversScope, parseAccessScope } from '../../src/access/access-scope.js'
+import { parseAccessScope } from '../../src/access/access-scope.js'
 import { displayScope } from '../../src/access/display-name.js'
+import { scopesOverlap } from '../../src/access/name-scopes.js'
 import { includesRole } from '../../src/access/role.js'
 import type { ShownIdentity, ShownIssuer } from '../../src/client/calls/access-answers.js'
 import type { CiService } from '../../src/client/format-tools.js'
@@ -38,26 +39,18 @@ function serviceOf({ issuer, title }: ShownIssuer): CiService | undefined {
   return SERVICE_IDS.find((id) => [issuer, title].some((text) => SERVICES[id].issuers.test(text)))
 }
 
-function overlaps(text: string, where: AccessScope): boolean {
-  const scope = parseAccessScope(text)
-  return coversScope(scope, where) || coversScope(where, scope)
-}
-
 export function PublishersPart({ settings }: { readonly settings: Settings }) {
-  const { where, accounts, owners, publishes, me } = settings
+  const { where, accounts, owners, publishes, me, links } = settings
+  const isHere = (scope: string): boolean => scopesOverlap({ links }, parseAccessScope(scope), where)
   const { url, rights } = useSite()
   const issuers = settings.issuers.filter(({ audience }) => audience !== undefined)
   const trusted = accounts
     .filter(
       ({ name, roles, teamRoles }) =>
         owners.some(({ account }) => account === name) ||
-        [...roles, ...teamRoles].some(
-          ({ role, scope }) => includesRole(role, 'publisher') && overlaps(scope, where),
-        ),
+        [...roles, ...teamRoles].some(({ role, scope }) => includesRole(role, 'publisher') && isHere(scope)),
     )
-    .flatMap(({ identities }) =>
-      identities.filter(({ use, scope }) => use === 'build' && overlaps(scope, where)),
-    )
+    .flatMap(({ identities }) => identities.filter(({ use, scope }) => use === 'build' && isHere(scope)))
   const issuerOf = (identity: ShownIdentity) => issuers.find(({ issuer }) => issuer === identity.issuer)
   const missing = SERVICE_IDS.filter((id) => !issuers.some((issuer) => serviceOf(issuer) === id))
   return (

@@ -105,7 +105,7 @@ export function RetentionPart({
   const olderThanDays = policy?.purgePrereleasesDays ?? 0
   const defaults = policies.find((each) => each.namespace === EVERYWHERE && each !== policy)
   const takeover = (name: string) => {
-    const names = defaultsAfter(policies, namespace, (each) => each === name, hasSnapshots)
+    const names = defaultsAfter(policies, namespace, (each) => each === name, { hasSnapshots, hasLinks })
     return (
       names.length > 0 && (
         <strong> The default rules of the registry then hold here: {names.join(', ')}.</strong>

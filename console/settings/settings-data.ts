@@ -1,12 +1,11 @@
 import { type AccessScope, formatAccessScope, isWholeRegistry } from '../../src/access/access-scope.js'
+import { scopesOf } from '../../src/access/name-scopes.js'
 import { linkOf } from '../../src/access/people/namespace-links.js'
-import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
 import { type GatewayCaller, tokenMissing } from '../../src/gateway/callers.js'
 import { accountsIn } from '../../src/gateway/package-owners.js'
 import { MarketplaceError } from '../../src/model/error.js'
 import type { OwnerScope } from '../../src/model/owner-scope.js'
-import type { Namespace } from '../../src/model/package-id.js'
-import { formatNamespaceScope, namespacesOf } from '../../src/model/prefix-scope.js'
+import { formatNamespaceScope } from '../../src/model/prefix-scope.js'
 import { ifThere } from '../pages/package-data.js'
 import { rightsOf } from '../rights.js'
 import { powersIn } from './powers.js'
@@ -22,13 +21,14 @@ export async function readSettings({ client }: GatewayCaller, where: AccessScope
   const isSeparate = namespace !== undefined && byKey?.scope.name !== undefined && byKey.owners.length > 0
   const above = isSeparate ? ((await ifThere(client.listOwners({ namespace })))?.owners ?? []) : undefined
   const owners = byKey?.owners ?? []
-  const starts = namespacesOf(where).flatMap((each) => (each ? formatNamespaceScope(each) : []))
+  const { links } = await client.people.links()
+  const starts = scopesOf({ links }, where).flatMap((each) => (each ? formatNamespaceScope(each) : []))
   const restricted = me.restrictedScopes?.some(
     (each) => each === scope || starts.some((start) => each.startsWith(start)),
   )
-  const rights = rightsOf(me.roles, nowMs)
-  const linked = me.claimed && where.name !== undefined ? await linkedNamespace(client, where) : undefined
-  const powers = powersIn({ viewer: me.account, rights }, where, { owners, above, restricted, linked })
+  const rights = rightsOf(me.roles, nowMs, links)
+  const linked = where.name === undefined ? undefined : linkOf({ links }, where)?.namespace
+  const powers = powersIn({ viewer: me.account, rights }, where, { owners, above, restricted })
   if (!powers.publishes && !powers.governs)
     throw new MarketplaceError({
       reason: 'NOT_ALLOWED',
@@ -58,18 +58,12 @@ export async function readSettings({ client }: GatewayCaller, where: AccessScope
     governs,
     restricted,
     linked,
+    links,
     owners,
     keyScope,
     accounts,
     issuers: issuers ?? [],
   }
-}
-
-async function linkedNamespace(
-  client: MarketplaceClient,
-  where: AccessScope,
-): Promise<Namespace | undefined> {
-  return linkOf(await ifThere(client.people.settings()), where)?.namespace
 }
 
 export type Settings = Awaited<ReturnType<typeof readSettings>>

@@ -38,6 +38,7 @@ import {
 } from './policy-retention.js'
 import { ROLES, type Role } from './role.js'
 import { readTakedownChange, type TakedownChange, takedownArguments } from './takedown-change.js'
+import { furtherArguments, readFurtherScopes, type ScopedRole } from './token-scopes.js'
 import {
   isUpstreamChange,
   readUpstreamChange,
@@ -101,6 +102,8 @@ export type AccessChange =
       readonly publicKey: Uint8Array
       readonly role: TokenRole
       readonly scope: AccessScope
+      /** Its roles in other scopes. */
+      readonly further?: readonly ScopedRole[] | undefined
       readonly label: string
       readonly untilMs: number
       readonly purpose?: TokenPurpose | undefined
@@ -207,6 +210,7 @@ export function accessArguments(change: AccessChange): SignedArguments {
         purpose: change.purpose,
         backup: change.backup,
         noDelete: change.noDelete,
+        ...furtherArguments(change),
       }
     case 'setPassword':
       return { name: change.name, recordSha256: change.recordSha256 }
@@ -321,6 +325,7 @@ function readFields(action: string, fields: JsonFields): AccessChange {
           fields.optionalText('purpose') === undefined ? undefined : fields.oneOf('purpose', TOKEN_PURPOSES),
         backup: fields.flag('backup'),
         ...(fields.flag('noDelete') && { noDelete: true }),
+        ...readFurtherScopes(fields, scope()),
       }
     case 'setPassword': {
       const recordSha256 = fields.optionalBytes('recordSha256', 32)

@@ -1,7 +1,7 @@
 import type { KeyId } from '../model/metadata.js'
 import type { OwnerScope } from '../model/owner-scope.js'
 import type { Namespace } from '../model/package-id.js'
-import type { AccountKind, TokenPurpose, TokenRole } from './access-change.js'
+import type { AccountKind, TokenPurpose } from './access-change.js'
 import type { AccessScope } from './access-scope.js'
 import type { AccountName } from './account-name.js'
 import type { ApprovedMember } from './approved-members.js'
@@ -12,6 +12,7 @@ import type { InvitationTerms } from './people/people-change.js'
 import type { SsoRule } from './people/sso-rule.js'
 import type { Role } from './role.js'
 import type { TokenAbilities } from './token-abilities.js'
+import type { TokenScopes } from './token-scopes.js'
 import type { IdentityUse, TrustedIdentity } from './trusted-identity.js'
 
 /** A role that an account has in a scope. */
@@ -76,16 +77,15 @@ export interface AccountKey {
   readonly untilMs?: number | undefined
   /** Set if the key is a token. */
   readonly token?:
-    | (TokenAbilities & {
-        readonly role: TokenRole
-        readonly scope: AccessScope
-        readonly label: string
-        readonly purpose?: TokenPurpose | undefined
-        /** Absent for a token from before cluster version 4, and for that of a build. */
-        readonly backup?: boolean | undefined
-        /** The admin who made it, for a token of a service account. */
-        readonly createdBy?: AccountName | undefined
-      })
+    | (TokenAbilities &
+        TokenScopes & {
+          readonly label: string
+          readonly purpose?: TokenPurpose | undefined
+          /** Absent for a token from before cluster version 4, and for that of a build. */
+          readonly backup?: boolean | undefined
+          /** The admin who made it, for a token of a service account. */
+          readonly createdBy?: AccountName | undefined
+        })
     | undefined
   readonly revoked?: { readonly index: number; readonly atMs: number } | undefined
   /** In log time. What the key signed from then on does not count. Only a revoked key has it. */

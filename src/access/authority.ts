@@ -7,11 +7,12 @@ import type { QuotaScope } from '../model/quota-scope.js'
 import { type AccessScope, coversScope, isWholeRegistry, sameScope } from './access-scope.js'
 import type { AccessContext, AccessReader, Account, AccountKey, GrantedRole } from './access-store.js'
 import type { AccountName } from './account-name.js'
-import { scopesOf } from './name-scopes.js'
+import { isInScope, scopesOf } from './name-scopes.js'
 import { accountUntilMs, type HeldRole, rolesOf } from './people/membership.js'
 import type { LinkSettings, NamespaceLink } from './people/namespace-links.js'
-import { linkBetween, linksOf, restrictingLink } from './people/namespace-links.js'
+import { coversMadeAt, linkBetween, linksOf, restrictingLink } from './people/namespace-links.js'
 import { includesRole, lesserRole, type Role } from './role.js'
+import { scopedRolesOf } from './token-scopes.js'
 
 /** Whoever uses a key: an account, or only the key itself. */
 export interface KeyHolder {
@@ -64,7 +65,8 @@ export function grantedRole(context: AccessContext, holder: KeyHolder, scope: Ac
   const role = roleOfAccount(context, holder, scope)
   const token = holder.key?.token
   if (role === undefined || token === undefined) return role
-  return isInTokenScope(context.book, holder, scope) ? lesserRole(role, token.role) : undefined
+  const limit = roleOfToken(context.book, holder, scope)
+  return limit && lesserRole(role, limit)
 }
 
 /** The same, whatever the limits of the holder's token are. */
@@ -78,8 +80,7 @@ export function roleOfAccount(
 
 /** Below admin, a role from outside gives nothing in a restricted scope: one in the whole registry, or in a shorter prefix. */
 export function holdsIn({ book, nowMs }: AccessContext, role: GrantedRole, scope: AccessScope): boolean {
-  if (!isInForce(role, nowMs)) return false
-  if (!coversScope(role.scope, scope)) return openLink(book, role.scope, scope) !== undefined
+  if (!isInForce(role, nowMs) || !isInScope(book.settings, scope, role.scope)) return false
   return role.role === 'admin' || reaches(book, role.scope, scope)
 }
 
@@ -96,6 +97,8 @@ export function openLink(
 
 /** Whether no restricted scope is between a scope and one that covers it. */
 function reaches(book: Pick<AccessReader, 'settings'>, outer: AccessScope, inner: AccessScope): boolean {
+  if (linkBetween(book.settings, outer, inner) !== undefined)
+    return openLink(book, outer, inner) !== undefined
   const namespace = restrictionOf(book, inner)
   return namespace === undefined || coversScope({ namespace }, outer)
 }
@@ -115,12 +118,12 @@ export function isRestricted(
 export function retentionReaches(
   book: Pick<AccessReader, 'settings'>,
   namespace: QuotaScope,
-  { setIndex = 0 }: { readonly setIndex?: number | undefined },
+  { setIndex }: { readonly setIndex?: number | undefined },
   ref: PackageRef,
 ): boolean {
-  if (namespacesOf(ref).includes(namespace)) return reaches(book, { namespace }, ref)
-  const link = openLink(book, { namespace }, ref)
-  return link !== undefined && link.index < setIndex
+  if (!scopesOf(book.settings, ref).includes(namespace) || !reaches(book, { namespace }, ref)) return false
+  const link = linkBetween(book.settings, { namespace }, ref)
+  return link === undefined || coversMadeAt(link, setIndex)
 }
 
 /** Of restricted prefixes within each other, the longest one decides. A linked one is restricted with its namespace. */
@@ -149,7 +152,7 @@ export function canRead({ nowMs }: AccessContext, { roles }: Pick<KeyHolder, 'ro
 /** Whether a role lets a holder publish somewhere, within the limits of its token. */
 export function isPublisher(context: AccessContext, holder: KeyHolder): boolean {
   const token = holder.key?.token
-  const scopes = [...holder.roles, ...(token ? [token] : [])].map(({ scope }) => scope)
+  const scopes = [...holder.roles, ...scopedRolesOf(token)].map(({ scope }) => scope)
   return (
     token?.purpose === undefined &&
     scopes.some((scope) => includesRole(grantedRole(context, holder, scope), 'publisher'))
@@ -225,30 +228,42 @@ function isOwner(
 function tokenCovers(book: AccessReader, holder: KeyHolder, scope: AccessScope, needed: Role): boolean {
   const token = holder.key?.token
   if (token === undefined) return true
-  return (
-    token.purpose === undefined && includesRole(token.role, needed) && isInTokenScope(book, holder, scope)
-  )
+  return token.purpose === undefined && includesRole(roleOfToken(book, holder, scope), needed)
 }
 
-/** Whether the scope of a holder's token covers another one. It covers only the links that were there before it. True without a token. */
+/** Whether a scope is in one of the scopes of a holder's token. True without a token. */
 export function isInTokenScope(
-  { settings }: Pick<AccessReader, 'settings'>,
-  { key, account }: KeyHolder,
+  book: Pick<AccessReader, 'settings'>,
+  holder: KeyHolder,
   scope: AccessScope,
 ): boolean {
-  const token = key?.token
-  if (key === undefined || token === undefined || coversScope(token.scope, scope)) return true
-  const link = linkBetween(settings, token.scope, scope)
-  if (link === undefined) return false
-  if (key.signedIn !== 'build') return link.index < key.addedIndex
-  // A CI job gets a new token each time. So what counts is when the jobs of this scope were trusted.
-  const identities = (account?.identities ?? []).filter(
-    (each) => each.use === 'build' && sameScope(each.scope, token.scope),
-  )
-  return identities.length > 0 && identities.every(({ index }) => link.index < index)
+  return holder.key?.token === undefined || roleOfToken(book, holder, scope) !== undefined
 }
 
-function highest(roles: readonly GrantedRole[]): Role | undefined {
+/** Returns the most that a holder's token allows in a scope, whatever the roles of its account are. */
+export function roleOfToken(
+  { settings }: Pick<AccessReader, 'settings'>,
+  holder: KeyHolder,
+  scope: AccessScope,
+): Role | undefined {
+  const covering = scopedRolesOf(holder.key?.token).filter((each) => {
+    if (!isInScope(settings, scope, each.scope)) return false
+    const link = linkBetween(settings, each.scope, scope)
+    return link === undefined || countsForToken(link, holder)
+  })
+  return highest(covering)
+}
+
+function countsForToken(link: NamespaceLink, { key, account }: KeyHolder): boolean {
+  if (key?.signedIn !== 'build') return coversMadeAt(link, key?.addedIndex)
+  // A CI job gets a new token each time. So what counts is when the jobs of this scope were trusted.
+  const identities = (account?.identities ?? []).filter(
+    (each) => each.use === 'build' && sameScope(each.scope, { namespace: link.namespace }),
+  )
+  return identities.length > 0 && identities.every(({ index }) => coversMadeAt(link, index))
+}
+
+function highest(roles: readonly { readonly role: Role }[]): Role | undefined {
   return roles.reduce<Role | undefined>(
     (most, { role }) => (includesRole(most, role) ? most : role),
     undefined,

@@ -5,7 +5,7 @@ import type { AccessReader, AccessSettings, AccessStore, Account, AccountKey } f
 import type { AccountName } from './account-name.js'
 import { hasLastingAdmin } from './authority.js'
 import { type ChangeTime, lastAdmin, without } from './change-maker.js'
-import { withoutLink } from './people/namespace-links.js'
+import { type NamespaceLink, withoutLink } from './people/namespace-links.js'
 import type { PolicyScope } from './policy-scope.js'
 import { sameIdentity } from './trusted-identity.js'
 import type { WebhookName } from './webhook.js'
@@ -135,6 +135,7 @@ export function distrustedBy(
         break
       case 'createTeam':
       case 'linkPrefix':
+      case 'extendLink':
       case 'mapGroup':
       case 'setUpstream':
       case 'setUpstreamRule':
@@ -226,13 +227,16 @@ function unlinked({ sso }: Account): Account['sso'] {
 
 function trustedSettings(settings: AccessSettings, { indexes, unrestricted }: Distrusted): AccessSettings {
   const isKept = ({ index }: { readonly index: number }) => !indexes.has(index)
-  const { ssoRules, restricted } = settings
+  const { ssoRules, restricted, links } = settings
+  const trusted = (link: NamespaceLink): NamespaceLink =>
+    link.extension === undefined || isKept(link.extension) ? link : { ...link, extension: undefined }
   const withoutRules: AccessSettings = {
     ...settings,
     ...(ssoRules && {
       ssoRules: ssoRules.filter(isKept).map((rule) => ({ ...rule, teams: rule.teams.filter(isKept) })),
     }),
+    ...(links && { links: links.map(trusted) }),
     ...(restricted && { restricted: [...new Set([...restricted, ...unrestricted])].sort() }),
   }
-  return (settings.links ?? []).filter((link) => !isKept(link)).reduce(withoutLink, withoutRules)
+  return (links ?? []).filter((link) => !isKept(link)).reduce(withoutLink, withoutRules)
 }

@@ -65,6 +65,10 @@ export class JsonFields {
     throw this.refused(name, `is not a list of at most ${countMax} texts`)
   }
 
+  optionalTexts(name: string, countMax: number): string[] {
+    return this.#fields.has(name) && !this.unknown.includes(name) ? this.texts(name, countMax) : []
+  }
+
   /** A field that is `true` or left out. @throws INVALID_ARGUMENT */
   flag(name: string): true | undefined {
     const value = this.unknown.includes(name) ? undefined : this.#take(name)

@@ -76,11 +76,11 @@ function make(
     case 'addKey':
       return maker.addKey(change.name, change.publicKey, { untilMs: change.untilMs })
     case 'createToken': {
-      const { role, scope, label, untilMs, purpose } = change
+      const { role, scope, further, label, untilMs, purpose } = change
       const backup = hasPeopleRules(at) ? change.backup === true : undefined
       return maker.addKey(change.name, change.publicKey, {
         untilMs,
-        token: { role, scope, label, purpose, backup, ...withAbilities(abilitiesOf(change)) },
+        token: { role, scope, further, label, purpose, backup, ...withAbilities(abilitiesOf(change)) },
       })
     }
     case 'revokeKey':

@@ -1,11 +1,13 @@
 import type { KeyId } from '../model/metadata.js'
 import type { PackageRef } from '../model/package-id.js'
-import { namespacesOf } from '../model/prefix-scope.js'
+import { isLongPrefix, namespacesOf } from '../model/prefix-scope.js'
 import type { AccessChange } from './access-change.js'
 import { type AccessScope, coversScope, formatAccessScope, sameScope } from './access-scope.js'
 import type { AccountName } from './account-name.js'
 import { type DatedChange, distrustedBy } from './distrust.js'
 import { TeamHistory } from './people/team-history.js'
+import { needsScopesVersion } from './scopes-version.js'
+import { scopedRolesOf } from './token-scopes.js'
 import { sameIdentity } from './trusted-identity.js'
 
 interface KnownChange extends DatedChange {
@@ -41,11 +43,11 @@ const PROVING: ReadonlySet<AccessChange['action']> = new Set([
     'createServiceToken',
   ] as const),
   ...(['setSsoRule', 'removeSsoRule', 'mapGroup', 'unmapGroup', 'linkAccount', 'signInWithSso'] as const),
-  ...(['linkPrefix', 'unlinkPrefix'] as const),
+  ...(['linkPrefix', 'unlinkPrefix', 'extendLink'] as const),
 ])
 
 /** What a chain may use beside the roles of accounts. Each includes the one before it, and fewer released clients can verify it. */
-export const CHAIN_KINDS = ['accounts', 'teams', 'links'] as const
+export const CHAIN_KINDS = ['accounts', 'teams', 'links', 'everything'] as const
 export type ChainKind = (typeof CHAIN_KINDS)[number]
 
 /**
@@ -104,9 +106,11 @@ export class RoleHistory {
     kind: ChainKind = 'accounts',
   ): readonly number[] {
     const found: number[] = []
-    const links = kind === 'links' ? this.#linksAround(ref) : []
-    const covers = (scope: AccessScope) =>
-      coversScope(scope, ref) || links.some((link) => sameScope(link.scope, scope))
+    const links = this.#linksAround(ref, kind)
+    const covers = (scope: AccessScope) => {
+      if (kind !== 'everything' && isLongPrefix(scope.namespace)) return false
+      return coversScope(scope, ref) || links.some((link) => sameScope(link.scope, scope))
+    }
     const needs = new Needs(
       this.#accountOf,
       covers,
@@ -130,12 +134,14 @@ export class RoleHistory {
     return []
   }
 
-  /** The changes that linked or unlinked a prefix of a package. */
-  #linksAround(ref: PackageRef) {
+  /** Returns the changes to the links of a package's prefixes that a kind of chain may use. */
+  #linksAround(ref: PackageRef, kind: ChainKind) {
+    if (kind === 'accounts' || kind === 'teams') return []
     const prefixes = namespacesOf(ref)
-    return this.#changes.flatMap(({ change }) =>
+    const all = this.#changes.flatMap(({ change }) =>
       'prefix' in change && prefixes.includes(change.prefix) ? [change] : [],
     )
+    return kind === 'everything' ? all : all.filter((change) => !needsScopesVersion(change))
   }
 }
 
@@ -178,9 +184,11 @@ class Needs {
         return this.#accounts.has(change.name) && (isFirst || this.#keys.has(keyId))
       case 'createServiceToken': {
         if (!this.#accounts.has(change.name)) return false
-        const grants = change.role === 'publisher' && this.covers(change.scope)
-        const isNewest = grants && this.#isNewest(change.name, formatAccessScope(change.scope))
-        return isNewest || isFirst || this.#keys.has(keyId)
+        const grants = scopedRolesOf(change).filter(
+          ({ role, scope }) => role === 'publisher' && this.covers(scope),
+        )
+        const newest = grants.filter(({ scope }) => this.#isNewest(change.name, formatAccessScope(scope)))
+        return newest.length > 0 || isFirst || this.#keys.has(keyId)
       }
       case 'addTeamMember':
       case 'removeTeamMember':

@@ -2,6 +2,7 @@ import { formatAccessScope } from '../access/access-scope.js'
 import type { AccountKey } from '../access/access-store.js'
 import { accountUntilMs, type HeldRole } from '../access/people/membership.js'
 import { abilitiesOf } from '../access/token-abilities.js'
+import { type ScopedRole, scopedRolesOf } from '../access/token-scopes.js'
 import type { ListedAccount, ListedKey } from '../registry/access/access.js'
 import type { Sent } from '../wire/message.js'
 import { identityToMessage } from './identity-message.js'
@@ -31,9 +32,10 @@ export function accountToMessage({
 }
 
 export function keyToMessage(key: AccountKey & Partial<ListedKey>): Sent<'AccountKey'> {
-  const { keyId, addedAtMs, untilMs, token, use, backup } = key
+  const { keyId, addedIndex, addedAtMs, untilMs, token, use, backup } = key
   return {
     keyId,
+    addedIndex,
     addedAtMs,
     untilMs: untilMs ?? 0,
     token: token === undefined ? null : tokenToMessage(token),
@@ -43,23 +45,21 @@ export function keyToMessage(key: AccountKey & Partial<ListedKey>): Sent<'Accoun
   }
 }
 
-export function roleToMessage({ role, scope, untilMs, team }: HeldRole): Sent<'GrantedRole'> {
+export function roleToMessage({ role, scope, untilMs, team }: Omit<HeldRole, 'index'>): Sent<'GrantedRole'> {
   return { role, scope: formatAccessScope(scope), untilMs: untilMs ?? 0, team: team ?? '' }
 }
 
-export function tokenToMessage({
-  role,
-  scope,
-  label,
-  createdBy,
-  ...rest
-}: NonNullable<AccountKey['token']>): Sent<'Token'> {
+export function tokenToMessage(token: NonNullable<AccountKey['token']>): Sent<'Token'> {
+  const roles = scopedRolesOf(token)
+  // Gateways take a token for read-only by its first role, so the highest one comes first.
+  const first = roles.find(({ role }) => role === 'publisher') ?? (roles[0] as ScopedRole)
   return {
-    role,
-    scope: formatAccessScope(scope),
-    label,
-    createdBy: createdBy ?? '',
-    abilities: abilitiesOf(rest),
+    role: first.role,
+    scope: formatAccessScope(first.scope),
+    further: roles.filter((each) => each !== first).map(roleToMessage),
+    label: token.label,
+    createdBy: token.createdBy ?? '',
+    abilities: abilitiesOf(token),
   }
 }
 

@@ -131,7 +131,10 @@ function pass<Result>(
   const answer = async () => {
     try {
       if (callers !== undefined) caller = await admittedCaller(callers, clock, method, call)
-      end(undefined, readableBy(call.metadata, method, await work(streamOptions(call, caller, clock))))
+      end(
+        undefined,
+        readableBy(call.metadata, method, await work(streamOptions(call, caller, clock)), caller.visibility),
+      )
       return undefined
     } catch (error) {
       const failure = toCallFailure(withNodeState(context, error), method, logger, caller)

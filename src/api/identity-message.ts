@@ -24,6 +24,7 @@ export function identityToMessage(identity: FoundIdentity): Sent<'AccountIdentit
     claims: { ...claims },
     scope: formatAccessScope(scope),
     index,
+    linkedPrefixes: [...(identity.linkedPrefixes ?? [])],
     sso: sso === undefined ? null : { groups: [...sso.groups], first: sso.first === true },
   }
 }

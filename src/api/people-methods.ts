@@ -61,10 +61,11 @@ export function peopleMethods(
         index,
         historyId,
         restrictedScopes: (settings?.restricted ?? []).map(formatNamespaceScope),
-        links: (settings?.links ?? []).map(({ prefix, namespace = '', index }) => ({
+        links: (settings?.links ?? []).map(({ prefix, namespace = '', index, extension = null }) => ({
           prefix,
           namespace,
           index,
+          extension,
         })),
         backupsConfirmed: settings?.backupsConfirmed === true,
         ssoRules: (settings?.ssoRules ?? []).map((rule) => ({

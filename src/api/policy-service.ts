@@ -32,6 +32,7 @@ export function policyService(registry: RegistryContext, api: ApiContext): Polic
           pull,
           accepted,
           downloadHistory,
+          laterLinks,
           ...ofImages
         }) => ({
           namespace: formatPolicyScope(scope),
@@ -55,6 +56,7 @@ export function policyService(registry: RegistryContext, api: ApiContext): Polic
             package: each.package && formatAccessScope(each.package),
           })),
           withoutDownloadHistory: !downloadHistory,
+          laterLinks,
         }),
       )
       return { index, historyId, policies: shown }

@@ -1,4 +1,6 @@
-import { type AccessScope, coversScope, parseAccessScope } from '../access/access-scope.js'
+import { type AccessScope, parseAccessScope } from '../access/access-scope.js'
+import { isInScope } from '../access/name-scopes.js'
+import type { Namespace } from '../model/package-id.js'
 import type { ShownIdentity } from './calls/access-answers.js'
 
 /**
@@ -13,7 +15,12 @@ export function buildIdentity(
   const ofBuilds = identities
     .filter(({ use }) => use === 'build')
     .map((identity) => ({ identity, scope: parseAccessScope(identity.scope) }))
-  const fitting = ofBuilds.filter(({ scope }) => about === undefined || coversScope(scope, about))
-  const narrowest = fitting.find((each) => fitting.every(({ scope }) => coversScope(scope, each.scope)))
+  const links = ofBuilds.flatMap(({ identity: { linkedPrefixes = [], index }, scope }) =>
+    linkedPrefixes.map((prefix) => ({ prefix: prefix as Namespace, namespace: scope.namespace, index })),
+  )
+  const fitting = ofBuilds.filter(({ scope }) => about === undefined || isInScope({ links }, about, scope))
+  const narrowest = fitting.find((each) =>
+    fitting.every(({ scope }) => isInScope({ links }, each.scope, scope)),
+  )
   return (narrowest ?? fitting[0] ?? ofBuilds[0])?.identity
 }

@@ -11,6 +11,7 @@ import type { Namespace } from '../model/package-id.js'
 import { formatNamespaceScope, namespacesOf, toNamespaceOrPrefix } from '../model/prefix-scope.js'
 import { quietly } from '../model/quietly.js'
 import { qualifiedNameOf } from '../model/typed-namespace.js'
+import { type ExtensionPlan, planExtension } from './link-extension.js'
 import type { MarketplaceClient } from './marketplace-client.js'
 import { allEntries } from './pages.js'
 
@@ -29,8 +30,10 @@ export interface LinkPlan {
   readonly hides: readonly string[]
   /** Whether the namespace is restricted, and so the prefixes will be. */
   readonly isRestricted: boolean
-  /** The retention rules of the namespace. They purge nothing in the prefixes until they are set again. */
+  /** The retention rules of the namespace that purge nothing in the prefixes, unless they are extended. */
   readonly retentionRules: readonly string[]
+  /** What is from before the links, and covers them only if the admin confirms that. */
+  readonly earlier: ExtensionPlan
 }
 
 export interface PlannedPrefix {
@@ -85,6 +88,7 @@ export async function planLinks(
   }
   // The first pattern is for npm and for images.
   const reserves = [`@${namespace}/*`, ...wanted].filter((pattern) => !reserved.includes(pattern))
+  const earlier = await planExtension(client, settings, namespace, wanted)
   return {
     namespace,
     prefixes,
@@ -92,7 +96,8 @@ export async function planLinks(
     gains: prefixes.length === 0 ? [] : await rolesIn(client, namespace),
     hides: await cachedPackagesIn(client, reserves),
     isRestricted: isRestricted(namespace),
-    retentionRules: prefixes.length === 0 ? [] : await retentionRulesIn(client, namespace),
+    retentionRules: [...new Set(earlier.rules.map(({ rule }) => rule))],
+    earlier,
   }
 }
 
@@ -118,11 +123,6 @@ async function rolesIn(client: MarketplaceClient, namespace: Namespace): Promise
   return accounts.flatMap(({ name, roles }) =>
     roles.filter((each) => each.scope === scope).map(({ role }) => ({ name, role })),
   )
-}
-
-async function retentionRulesIn(client: MarketplaceClient, namespace: Namespace): Promise<string[]> {
-  const { policies } = await client.policies.list()
-  return policies.find((each) => each.namespace === namespace)?.retentionRules.map(({ rule }) => rule) ?? []
 }
 
 async function cachedPackagesIn(client: MarketplaceClient, reserves: readonly string[]): Promise<string[]> {

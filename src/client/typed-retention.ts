@@ -126,11 +126,16 @@ export function defaultsAfter(
   policies: readonly NamespacePolicy[],
   scope: PolicyScope,
   isRemoved: (rule: string) => boolean,
-  hasSnapshots: boolean,
+  { hasSnapshots, hasLinks }: { readonly hasSnapshots: boolean; readonly hasLinks: boolean },
 ): string[] {
   const namesIn = (wanted: PolicyScope) => ruleNamesOf(policies.find(({ namespace }) => namespace === wanted))
   const own = scope === EVERYWHERE ? [] : namesIn(scope)
-  if (own.length === 0 || !own.every(isRemoved)) return []
+  // The defaults also take over in a linked prefix that the remaining rules do not cover. The rule without a name covers none.
+  const { laterLinks = [] } = policies.find(({ namespace }) => namespace === scope) ?? {}
+  const named = own.filter((rule) => rule !== '')
+  const inPrefixes = laterLinks.map(({ rules }) => named.filter((rule) => !rules.includes(rule)))
+  const covering = hasLinks ? [own, named, ...inPrefixes] : [own]
+  if (!covering.some((rules) => rules.length > 0 && rules.every(isRemoved))) return []
   return [...namesIn(EVERYWHERE), ...(hasSnapshots ? [SNAPSHOT_RETENTION.rule] : [])]
 }
 

@@ -72,6 +72,8 @@ export const LIMITS = {
    */
   accountKeysMax: 32,
   accountTokensMax: 256,
+  /** Scopes in which one token has a role. */
+  tokenScopesMax: 32,
   accountRolesMax: 1_000,
   adminsMax: 64,
   /** Teams of one account, and groups of one sign-in that give a team. */

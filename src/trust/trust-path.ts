@@ -6,6 +6,7 @@ import type { NamespaceLink } from '../access/people/namespace-links.js'
 import type { InvitationTerms } from '../access/people/people-change.js'
 import { includesRole, type Role } from '../access/role.js'
 import { readSignedChange } from '../access/signed-change.js'
+import { scopedRolesOf } from '../access/token-scopes.js'
 import { identityText } from '../access/trusted-identity.js'
 import type { ChainLink, SigningClaim } from '../interface/trust-chain.js'
 import type { KeyId } from '../model/metadata.js'
@@ -92,10 +93,12 @@ class TrustPaths {
         break
       }
       case 'createServiceToken': {
-        const { name, role, scope, label } = change
+        const { name, label } = change
         this.#accountOf.set(keyIdOf(change.publicKey), { name, token: label })
-        const before = this.#roles.get(name)?.find((each) => sameScope(each.scope, scope))
-        if (!includesRole(before?.role, role)) this.#grant({ name, role, scope }, this.of(signer, atMs))
+        for (const { role, scope } of scopedRolesOf(change)) {
+          const before = this.#roles.get(name)?.find((each) => sameScope(each.scope, scope))
+          if (!includesRole(before?.role, role)) this.#grant({ name, role, scope }, this.of(signer, atMs))
+        }
         break
       }
       case 'signInWithSso':

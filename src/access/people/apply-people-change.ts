@@ -2,13 +2,15 @@ import { assert } from '../../model/assert.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import type { KeyId } from '../../model/metadata.js'
+import { SCOPES_CLUSTER_VERSION } from '../../model/prefix-scope.js'
 import { formatAccessScope, isWholeRegistry, sameScope } from '../access-scope.js'
-import type { Account } from '../access-store.js'
+import type { Account, GrantedRole } from '../access-store.js'
 import type { AccountName } from '../account-name.js'
 import { type ChangeMaker, checkPlace } from '../change-maker.js'
 import { notAllowed, tooMany } from '../change-refusal.js'
 import { includesRole } from '../role.js'
 import { abilitiesOf, withAbilities } from '../token-abilities.js'
+import { scopedRolesOf } from '../token-scopes.js'
 import { changeSso } from './apply-sso-change.js'
 import { isTeam, membershipsOf } from './membership.js'
 import { linksOf, withLink, withoutLink } from './namespace-links.js'
@@ -42,6 +44,8 @@ export function changePeople(maker: ChangeMaker, change: PeopleChange, signer: K
     case 'linkPrefix':
     case 'unlinkPrefix':
       return changeLink(maker, change)
+    case 'extendLink':
+      return extendLink(maker, change)
     case 'allowBackup':
     case 'denyBackup':
       return setBackupRight(maker, change)
@@ -134,30 +138,35 @@ function accept(maker: ChangeMaker, { publicKey }: PeopleChangeOf<'acceptInvitat
 }
 
 function createServiceToken(maker: ChangeMaker, change: PeopleChangeOf<'createServiceToken'>, signer: KeyId) {
-  const { name, publicKey, role, scope, label, untilMs, backup } = change
+  const { name, publicKey, role, scope, further, label, untilMs, backup } = change
   const { index } = maker.at
   const known = maker.store.account(name)
   const isService = known?.kind === 'service' && known.endedIndex === undefined
   const account = isService ? known : maker.newAccount(name, 'service')
-  const before = account.roles.find((each) => sameScope(each.scope, scope))
-  if (before === undefined && account.roles.length >= LIMITS.accountRolesMax)
-    throw tooMany(name, 'roles', LIMITS.accountRolesMax)
-  const hasRole =
-    includesRole(before?.role, role) && (before?.untilMs === undefined || before.role === 'admin')
-  const roles = hasRole
-    ? account.roles
-    : [...account.roles.filter((each) => each !== before), { role, scope, index }]
+  let { roles } = account
+  for (const wanted of scopedRolesOf(change)) roles = withRole(name, roles, { ...wanted, index })
   const backupIndex = account.backupIndex ?? (backup && index)
   const abilities = withAbilities(abilitiesOf(change))
   const token = {
     role,
     scope,
+    further,
     label,
     backup: backup === true,
     createdBy: nameOf(maker, signer),
     ...abilities,
   }
   return maker.add({ ...account, roles, backupIndex }, publicKey, { untilMs, token })
+}
+
+/** Returns the roles of a service account with one that its token needs. A higher one without an expiry stays. @throws LIMIT_EXCEEDED */
+function withRole(name: AccountName, roles: Account['roles'], wanted: GrantedRole): Account['roles'] {
+  const before = roles.find((each) => sameScope(each.scope, wanted.scope))
+  if (before === undefined && roles.length >= LIMITS.accountRolesMax)
+    throw tooMany(name, 'roles', LIMITS.accountRolesMax)
+  const hasRole =
+    includesRole(before?.role, wanted.role) && (before?.untilMs === undefined || before.role === 'admin')
+  return hasRole ? roles : [...roles.filter((each) => each !== before), wanted]
 }
 
 function restrict(
@@ -184,10 +193,31 @@ function changeLink(
   maker: ChangeMaker,
   { action, scope, prefix }: PeopleChangeOf<'linkPrefix' | 'unlinkPrefix'>,
 ) {
-  const link = { prefix, namespace: scope.namespace, index: maker.at.index }
+  const { index, clusterVersion = SCOPES_CLUSTER_VERSION } = maker.at
+  const keepsDefaults = clusterVersion >= SCOPES_CLUSTER_VERSION || undefined
+  const link = { prefix, namespace: scope.namespace, index, keepsDefaults }
   const isLinked = linksOf(maker.store.settings, scope.namespace).some((each) => each.prefix === prefix)
   if (isLinked === (action === 'linkPrefix')) return false
   return maker.changed((settings) => (isLinked ? withoutLink(settings, link) : withLink(settings, link)))
+}
+
+/** @throws NOT_ALLOWED */
+function extendLink(
+  maker: ChangeMaker,
+  { scope, prefix, untilIndex }: PeopleChangeOf<'extendLink'>,
+): boolean {
+  const link = linksOf(maker.store.settings, scope.namespace).find((each) => each.prefix === prefix)
+  if (link === undefined)
+    throw notAllowed(
+      `${prefix} is not part of @${scope.namespace}`,
+      `link it first: ggen-market namespace link ${scope.namespace} '${prefix}'`,
+    )
+  const extension = { index: maker.at.index, untilIndex: Math.min(untilIndex, link.index) }
+  if (extension.untilIndex <= (link.extension?.untilIndex ?? 0)) return false
+  return maker.changed((settings) => ({
+    ...settings,
+    links: settings.links?.map((each) => (each.prefix === prefix ? { ...each, extension } : each)),
+  }))
 }
 
 function setBackupRight(

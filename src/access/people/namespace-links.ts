@@ -14,8 +14,25 @@ export interface NamespaceLink {
   readonly prefix: Namespace
   /** Undefined if it was unlinked while a shorter prefix had a link. Its names then do not fall to that namespace. */
   readonly namespace: Namespace | undefined
-  /** Log index of the signed change. Tokens and retention rules from before it do not reach the prefix. */
+  /** Log index of the signed change. */
   readonly index: number
+  /** Set if an admin has extended what was made before the link, up to the log index `untilIndex`. `index` is that of the signed change. */
+  readonly extension?: { readonly index: number; readonly untilIndex: number } | undefined
+  /**
+   * Set from cluster version 6 on: the default retention goes on in the prefix until a rule of the namespace covers it. An earlier link ended
+   * the defaults there, and an upgrade must purge nothing more.
+   */
+  readonly keepsDefaults?: true | undefined
+}
+
+/**
+ * Whether a link counts for a token, a trusted CI job or a retention rule of its namespace. Nothing from before the link gains names unless
+ * an admin has confirmed that.
+ * @param madeIndex log index at which it was made. The retention rule without a name has none, and covers no link
+ */
+export function coversMadeAt(link: NamespaceLink, madeIndex: number | undefined): boolean {
+  if (madeIndex === undefined) return false
+  return madeIndex > link.index || madeIndex <= (link.extension?.untilIndex ?? -1)
 }
 
 /** The part of the access settings that links are about. */

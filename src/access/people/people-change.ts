@@ -4,7 +4,7 @@ import { LIMITS } from '../../model/limit.js'
 import type { KeyId } from '../../model/metadata.js'
 import type { Namespace } from '../../model/package-id.js'
 import { isPrefixScope, toNamespaceOrPrefix, wordsInPrefix } from '../../model/prefix-scope.js'
-import type { SignedArguments, TokenRole } from '../access-change.js'
+import type { SignedArguments } from '../access-change.js'
 import { type AccessScope, formatAccessScope, parseAccessScope } from '../access-scope.js'
 import { type AccountName, toAccountName } from '../account-name.js'
 import { readIssuerAddress } from '../issuer.js'
@@ -12,6 +12,7 @@ import type { JsonFields } from '../json-fields.js'
 import { ROLES, type Role } from '../role.js'
 import type { TokenAbilities } from '../token-abilities.js'
 import { readAbilities } from '../token-abilities.js'
+import { furtherArguments, readFurtherScopes, type TokenScopes } from '../token-scopes.js'
 import { readSsoSettings, type SsoSettings } from './sso-rule.js'
 
 /** The first cluster version with these changes, and with readers of a part of the registry. */
@@ -59,16 +60,15 @@ export type PeopleChange =
       readonly signature: Uint8Array
     }
   /** Adds a token to a service account, which is made and given the role if necessary. */
-  | (TokenAbilities & {
-      readonly action: 'createServiceToken'
-      readonly name: AccountName
-      readonly publicKey: Uint8Array
-      readonly role: TokenRole
-      readonly scope: AccessScope
-      readonly label: string
-      readonly untilMs: number
-      readonly backup?: true | undefined
-    })
+  | (TokenAbilities &
+      TokenScopes & {
+        readonly action: 'createServiceToken'
+        readonly name: AccountName
+        readonly publicKey: Uint8Array
+        readonly label: string
+        readonly untilMs: number
+        readonly backup?: true | undefined
+      })
   | ({ readonly action: 'setSsoRule' } & SsoSettings)
   | { readonly action: 'removeSsoRule'; readonly issuer: string }
   /** Lets a group of the issuer give a team, or ends that. */
@@ -97,6 +97,14 @@ export type PeopleChange =
       readonly action: 'linkPrefix' | 'unlinkPrefix'
       readonly scope: AccessScope
       readonly prefix: Namespace
+    }
+  /** Lets the tokens, trusted CI jobs and named retention rules of a namespace cover a prefix that was linked after they were made. */
+  | {
+      readonly action: 'extendLink'
+      readonly scope: AccessScope
+      readonly prefix: Namespace
+      /** Log index of the state in which the admin has seen them. What was made later is not extended. */
+      readonly untilIndex: number
     }
   /** With `keyId`, it is about that token of the account. Allowing a token also allows its account. */
   | {
@@ -143,6 +151,13 @@ function link(fields: JsonFields) {
   return { scope, prefix }
 }
 
+function extension(fields: JsonFields) {
+  const linked = link(fields)
+  const untilIndex = fields.optionalCount('untilIndex')
+  if (untilIndex === undefined) throw fields.refused('untilIndex', 'is missing')
+  return { ...linked, untilIndex }
+}
+
 function backer(fields: JsonFields) {
   const keyId = fields.optionalBytes('keyId', 8)
   return { name: name(fields), keyId: keyId && (bytesToHex(keyId) as KeyId) }
@@ -172,6 +187,7 @@ const READERS: { readonly [Which in Action]: (fields: JsonFields) => Omit<People
       untilMs: fields.time('until'),
       backup: fields.flag('backup'),
       ...readAbilities(fields),
+      ...readFurtherScopes(fields, scope(fields)),
     }),
     setSsoRule: readSsoSettings,
     removeSsoRule: (fields) => ({ issuer: readIssuerAddress(fields) }),
@@ -188,6 +204,7 @@ const READERS: { readonly [Which in Action]: (fields: JsonFields) => Omit<People
     unrestrictScope: namespace,
     linkPrefix: link,
     unlinkPrefix: link,
+    extendLink: extension,
     allowBackup: backer,
     denyBackup: backer,
     confirmBackups: () => ({}),
@@ -204,12 +221,14 @@ export function readPeopleChange(action: Action, fields: JsonFields): PeopleChan
 
 /** Each field is signed under its own name, but `untilMs` as `until`. Bytes are signed in hex. */
 export function peopleChangeArguments(change: PeopleChange): SignedArguments {
-  const { action: _, ...fields } = change
+  const { action: _, further, ...fields } = { further: undefined, ...change }
   return Object.fromEntries(
-    Object.entries(fields).map(([field, value]: [string, unknown]) => {
-      if (field === 'untilMs') return ['until', new Date(value as number).toISOString()]
-      if (field === 'scope') return [field, formatAccessScope(value as AccessScope)]
-      return [field, value instanceof Uint8Array ? bytesToHex(value) : (value as SignedArguments[string])]
-    }),
+    Object.entries({ ...fields, ...furtherArguments({ further }) }).map(
+      ([field, value]: [string, unknown]) => {
+        if (field === 'untilMs') return ['until', new Date(value as number).toISOString()]
+        if (field === 'scope') return [field, formatAccessScope(value as AccessScope)]
+        return [field, value instanceof Uint8Array ? bytesToHex(value) : (value as SignedArguments[string])]
+      },
+    ),
   )
 }

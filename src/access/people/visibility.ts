@@ -5,6 +5,7 @@ import { isPrefixScope, keyStartOf, namespacesOf, normalPattern } from '../../mo
 import { type AccessScope, formatAccessScope } from '../access-scope.js'
 import type { AccessContext } from '../access-store.js'
 import { isHiddenFrom, isRestricted, type KeyHolder } from '../authority.js'
+import { scopedRolesOf } from '../token-scopes.js'
 import { allRestricted, type LinkSettings } from './namespace-links.js'
 
 /** Which packages exist for a caller. Restricted scopes without a role look absent. */
@@ -69,7 +70,7 @@ export const SEES_ALL = new Visibility(new Set(), new Set())
 export function visibilityOf(context: AccessContext, holder: KeyHolder | undefined): Visibility {
   const { settings } = context.book
   if (holder === undefined) return anonymousVisibility(settings)
-  const held = [holder.key?.token, ...holder.roles].flatMap((each) => each?.scope ?? [])
+  const held = [...scopedRolesOf(holder.key?.token), ...holder.roles].map(({ scope }) => scope)
   return visibilityBy(settings, held, (scope) => isHiddenFrom(context, holder, scope))
 }
 

@@ -3,11 +3,11 @@ import { join, resolve } from 'node:path'
 import { ACCOUNT_KINDS } from '../../access/access-change.js'
 import { formatAccessScope, parseAccessScope } from '../../access/access-scope.js'
 import { toAccountName } from '../../access/account-name.js'
-import { displayScope } from '../../access/display-name.js'
 import { ACCESS_MODES } from '../../access/mode.js'
 import { isInScope } from '../../access/name-scopes.js'
 import { ROLES } from '../../access/role.js'
 import type { ShownAccount } from '../../client/calls/access-answers.js'
+import { formatTokenScopes } from '../../client/calls/token-rights.js'
 import { allEntries } from '../../client/pages.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import { prefixOf } from '../../model/name-prefix.js'
@@ -28,6 +28,7 @@ import { addIssuerCommand } from './issuer-command.js'
 import { passwordCommand } from './password-command.js'
 import { addRestoredCommand } from './restored-command.js'
 import { oneOf, parseScopeArgument } from './scope-argument.js'
+import { noteTokensOutOfScope } from './tokens-out-of-scope.js'
 import { addTrustCommands } from './trust-command.js'
 import { parseUntil } from './until.js'
 
@@ -200,6 +201,7 @@ async function grant(
     !context.output.json
   )
     context.output.note(`${scope.name} is one package. If you mean a namespace, write it with @`)
+  if (!context.output.json) await noteTokensOutOfScope(context, name, role, scope)
 }
 
 /** The account exists with other keys, or has ended. */
@@ -262,9 +264,7 @@ function accountLines(account: ShownAccount): string[] {
     ...keys.map(({ keyId, untilMs, token, ...use }) => {
       const until = untilMs === undefined ? '' : ` until ${formatDay(untilMs)}`
       const what =
-        token === undefined
-          ? 'key'
-          : `token ${JSON.stringify(token.label)}, ${token.role} in ${displayScope(token.scope)}`
+        token === undefined ? 'key' : `token ${JSON.stringify(token.label)}, ${formatTokenScopes(token)}`
       const by = token?.createdBy === undefined ? '' : `, made by ${token.createdBy}`
       return `  ${keyId}  ${what}${until}${by}, ${formatUse(use)}`
     }),

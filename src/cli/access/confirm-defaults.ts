@@ -1,7 +1,9 @@
 import { displayNamespace } from '../../access/display-name.js'
+import { linksOf } from '../../access/people/namespace-links.js'
 import type { PolicyScope } from '../../access/policy-scope.js'
 import { defaultsAfter, hasSnapshotFormat } from '../../client/typed-retention.js'
 import { MarketplaceError } from '../../model/error.js'
+import type { Namespace } from '../../model/package-id.js'
 import type { CommandContext } from '../command-context.js'
 
 /** Asks if the default rules of the registry would take the place of the removed ones: they may purge more. @throws CANCELLED */
@@ -13,12 +15,10 @@ export async function confirmDefaults(
 ): Promise<void> {
   if (yes) return
   const defaults = await context.withCluster(async (client) =>
-    defaultsAfter(
-      (await client.policies.list()).policies,
-      namespace,
-      isRemoved,
-      await hasSnapshotFormat(client),
-    ),
+    defaultsAfter((await client.policies.list()).policies, namespace, isRemoved, {
+      hasSnapshots: await hasSnapshotFormat(client),
+      hasLinks: linksOf(await client.people.links(), namespace as Namespace).length > 0,
+    }),
   )
   if (defaults.length === 0) return
   const effect = `the default rules of the registry would take over from those of ${displayNamespace(namespace)}: ${defaults.join(', ')}`

@@ -1,7 +1,6 @@
 import { resolve } from 'node:path'
-import { displayScope } from '../../access/display-name.js'
 import type { WhoAmI } from '../../client/calls/access-answers.js'
-import { effectiveRole, formatTokenRole } from '../../client/calls/token-rights.js'
+import { effectiveRole, formatTokenRole, formatTokenScopes } from '../../client/calls/token-rights.js'
 import { isOpenUrl, isUrl, notEncrypted, toEndpoint } from '../../model/address.js'
 import { MarketplaceError, undefinedOn } from '../../model/error.js'
 import { decodeFileText } from '../../model/file-text.js'
@@ -190,7 +189,8 @@ async function whoami(context: CommandContext): Promise<void> {
   const me = await context.withCluster((client) => client.access.whoAmI())
   const { account, keyId, roles, mode, claimed, clusterId, token } = me
   warnOfEnd(context, me)
-  const now = { mode, nowMs: Date.now() }
+  const settings = token && (await context.withCluster(({ people }) => people.links()))
+  const now = { mode, links: settings?.links, nowMs: Date.now() }
   const who =
     account ?? (keyId === undefined ? 'nobody: you are not logged in' : `key ${keyId}, without an account`)
   context.output.result(
@@ -208,7 +208,9 @@ async function whoami(context: CommandContext): Promise<void> {
       ...(roles.length === 0 ? [] : [`  ${formatRoles(roles)}`]),
       ...(token === undefined
         ? []
-        : [`  with a token: at most ${formatTokenRole(roles, token, now)} in ${displayScope(token.scope)}`]),
+        : [
+            `  with a token: at most ${formatTokenScopes(token, (limit) => formatTokenRole(roles, limit, now))}`,
+          ]),
       claimed ? `the registry is ${mode}` : 'the registry has no admin, so everybody can do everything',
     ],
   )

@@ -1,8 +1,9 @@
 import { randomBytes } from 'node:crypto'
 import type { TokenPurpose, TokenRole } from '../../access/access-change.js'
-import { type AccessScope, formatAccessScope } from '../../access/access-scope.js'
+import { formatAccessScope } from '../../access/access-scope.js'
 import { type AccountName, toAccountName } from '../../access/account-name.js'
 import type { TokenAbilities } from '../../access/token-abilities.js'
+import { scopedRolesOf, type TokenScopes } from '../../access/token-scopes.js'
 import { effectiveRole } from '../../client/calls/token-rights.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { KeyId } from '../../model/metadata.js'
@@ -10,9 +11,7 @@ import { Ed25519Signer } from '../../trust/signer.js'
 import { formatToken } from '../../trust/token-text.js'
 import type { CommandContext } from '../command-context.js'
 
-export interface TokenWish extends TokenAbilities {
-  readonly role: TokenRole
-  readonly scope: AccessScope
+export interface TokenWish extends TokenAbilities, TokenScopes {
   /** What it is for. */
   readonly label: string
   readonly untilMs: number
@@ -27,6 +26,8 @@ export interface NewToken {
   readonly account: AccountName
   /** Less than the wish, if the account lacks that role. */
   readonly effectiveRole: TokenRole
+  /** The scopes in which it should publish, but its account cannot. */
+  readonly withoutRole: readonly string[]
 }
 
 /**
@@ -37,13 +38,20 @@ export async function createToken(context: CommandContext, wish: TokenWish): Pro
   const seed = randomBytes(32)
   const { keyId, publicKey } = Ed25519Signer.fromSeed(seed)
   const { signer } = await context.signingKey(undefined, { make: false })
-  const made = await context.withCluster(async ({ access }) => {
+  const made = await context.withCluster(async ({ access, people }) => {
     const { account, roles, mode } = await access.whoAmI()
     if (account === undefined) throw noAccount()
     const name = toAccountName(account)
+    const { links } = await people.links()
     await access.change(signer, { action: 'createToken', name, publicKey, ...wish })
-    const limits = { role: wish.role, scope: formatAccessScope(wish.scope) }
-    return { account: name, effectiveRole: effectiveRole(roles, limits, { nowMs: Date.now(), mode }) }
+    const now = { nowMs: Date.now(), mode, links }
+    const limits = formatScopes(wish)
+    const lacking = scopedRolesOf(limits).filter((each) => effectiveRole(roles, each, now) !== each.role)
+    return {
+      account: name,
+      effectiveRole: effectiveRole(roles, limits, now),
+      withoutRole: lacking.map(({ scope }) => scope),
+    }
   })
   return { text: formatToken(seed), seed, keyId, ...made }
 }
@@ -57,7 +65,16 @@ export async function createServiceToken(
   const seed = randomBytes(32)
   const { keyId, publicKey } = Ed25519Signer.fromSeed(seed)
   await context.changeAccess({ action: 'createServiceToken', name, publicKey, ...wish })
-  return { text: formatToken(seed), seed, keyId, account: name, effectiveRole: wish.role }
+  return { text: formatToken(seed), seed, keyId, account: name, effectiveRole: wish.role, withoutRole: [] }
+}
+
+/** Returns the roles of a token as a node shows them. */
+export function formatScopes({ role, scope, further }: TokenScopes): TokenScopes<string> {
+  return {
+    role,
+    scope: formatAccessScope(scope),
+    further: further?.map((each) => ({ ...each, scope: formatAccessScope(each.scope) })),
+  }
 }
 
 export function noAccount(): MarketplaceError {

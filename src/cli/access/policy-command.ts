@@ -199,6 +199,11 @@ function policyOf(
   )
 }
 
+function laterLinksNote({ laterLinks = [] }: NamespacePolicy, rule: string): string {
+  const prefixes = laterLinks.filter(({ rules }) => rules.includes(rule)).map(({ prefix }) => prefix)
+  return prefixes.length === 0 ? '' : `; not in what was linked later: ${prefixes.join(', ')}`
+}
+
 function lines(policy: NamespacePolicy): readonly string[] {
   const { namespace, purgePrereleasesDays: days, signersMin, licenses, names, required } = policy
   const ageDays = policy.minDependencyAgeDays
@@ -215,7 +220,7 @@ function lines(policy: NamespacePolicy): readonly string[] {
   ].filter((rule) => rule !== false)
   const { ofVersions, ofImages } = namedRulesOf(policy)
   const named = [
-    ...ofVersions.map((rule) => ruleLine(namespace, rule)),
+    ...ofVersions.map((rule) => ruleLine(namespace, rule) + laterLinksNote(policy, rule.rule)),
     ...ofImages.map((rule) => cleanupLine(namespace, rule)),
   ]
   const accepted = acceptanceLines(policy)

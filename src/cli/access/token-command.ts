@@ -1,15 +1,15 @@
 import { TOKEN_ROLES } from '../../access/access-change.js'
-import { formatAccessScope } from '../../access/access-scope.js'
 import { toAccountName } from '../../access/account-name.js'
 import { displayScope } from '../../access/display-name.js'
 import { abilitiesOf, withAbilities } from '../../access/token-abilities.js'
-import { effectiveRole, formatTokenRole } from '../../client/calls/token-rights.js'
+import { effectiveRole, formatTokenRole, formatTokenScopes } from '../../client/calls/token-rights.js'
+import { parseTokenScopes } from '../../client/typed-token-scopes.js'
 import { MarketplaceError } from '../../model/error.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { warnOfEnd } from './ending-key.js'
 import { formatDay, formatUse } from './format-role.js'
-import { createServiceToken, createToken, noAccount } from './new-token.js'
+import { createServiceToken, createToken, formatScopes, noAccount } from './new-token.js'
 import { compromisedOption, revokeKey } from './revoke-key.js'
 import { parseScopeArgument } from './scope-argument.js'
 import { parseUntil } from './until.js'
@@ -25,7 +25,11 @@ export const tokenCommand: AddCommand = (parent, context) => {
     )
     .argument('[label]', 'What it is for. With --service, the name of the service account', '')
     .option('--role <role>', TOKEN_ROLES.join(' or '), 'reader')
-    .option('--scope <scope>', 'Where it can publish: FORMAT:NAME, @NAMESPACE, or * for everywhere', '*')
+    .option(
+      '--scope <scope>',
+      'Where it has the role: FORMAT:NAME, @NAMESPACE, or * for everywhere (the default). Repeat it for more scopes. ROLE=SCOPE gives another role there',
+      (scope: string, earlier: string[] = []) => [...earlier, scope],
+    )
     .option('--until <time>', 'When it expires: a number of days, or a day such as 2030-01-31', '90')
     .option('--service', 'The token belongs to no person, and gets its role whatever yours is. For admins')
     .option('--backup', 'It can take backups, which contain all packages and secrets')
@@ -34,7 +38,11 @@ export const tokenCommand: AddCommand = (parent, context) => {
     .option('--advisories', 'It can import advisories. Needs --service')
     .addHelpText(
       'after',
-      example('token create laptop', 'token create ci --service --role publisher --scope @acme'),
+      example(
+        'token create laptop',
+        'token create ci --service --role publisher --scope @acme',
+        'token create ci --service --role publisher --scope @acme --scope reader=@payroll',
+      ),
     )
     .action((label, options, command) => create(context(command), label, options))
   token
@@ -53,7 +61,7 @@ export const tokenCommand: AddCommand = (parent, context) => {
 
 interface CreateOptions {
   readonly role: string
-  readonly scope: string
+  readonly scope?: readonly string[]
   readonly until: string
   readonly service?: true
   readonly backup?: true
@@ -63,18 +71,12 @@ interface CreateOptions {
 }
 
 async function create(context: CommandContext, label: string, options: CreateOptions): Promise<void> {
-  const role = TOKEN_ROLES.find((each) => each === options.role)
-  if (role === undefined)
-    throw new MarketplaceError({
-      reason: 'INVALID_ARGUMENT',
-      field: '--role',
-      message: `a token cannot have the role ${JSON.stringify(options.role.slice(0, 40))}`,
-      help: `use ${TOKEN_ROLES.join(' or ')}`,
-    })
-  const scope = parseScopeArgument(options.scope, '--scope')
+  const scopes = parseTokenScopes(options.role, options.scope ?? [], (text) =>
+    parseScopeArgument(text, '--scope'),
+  )
   const untilMs = parseUntil(options.until, '--until', Date.now())
   const abilities = abilitiesOf({ ...options, noDelete: options.delete ? undefined : true })
-  const wish = { role, scope, label, untilMs, backup: options.backup, ...withAbilities(abilities) }
+  const wish = { ...scopes, label, untilMs, backup: options.backup, ...withAbilities(abilities) }
   if (!options.service && (options.scan || options.advisories))
     throw new MarketplaceError({
       reason: 'INVALID_ARGUMENT',
@@ -89,20 +91,19 @@ async function create(context: CommandContext, label: string, options: CreateOpt
       message: 'a service account needs a name',
       help: 'add one: ggen-market token create ci --service',
     })
-  const { text, keyId, account, effectiveRole } = options.service
+  const { text, keyId, account, effectiveRole, withoutRole } = options.service
     ? await createServiceToken(context, toAccountName(label, 'LABEL'), wish)
     : await createToken(context, wish)
-  context.output.result(
-    { token: text, keyId, account, role, effectiveRole, scope: formatAccessScope(scope), label, untilMs },
-    [text],
+  const shown = formatScopes(scopes)
+  context.output.result({ token: text, keyId, account, ...shown, effectiveRole, label, untilMs }, [text])
+  if (context.output.json) return
+  const roles = formatTokenScopes(shown, ({ role, scope }) => (withoutRole.includes(scope) ? 'reader' : role))
+  context.output.note(
+    `token ${keyId}${options.service ? ` of the service account ${account}` : ''}: ${roles}${options.backup ? ', takes backups,' : ''}${abilityWords(abilities)} until ${formatDay(untilMs)}; it is not shown again`,
   )
-  if (!context.output.json)
+  for (const scope of withoutRole)
     context.output.note(
-      `token ${keyId}${options.service ? ` of the service account ${account}` : ''}: ${effectiveRole} in ${displayScope(scope)}${options.backup ? ', takes backups,' : ''}${abilityWords(abilities)} until ${formatDay(untilMs)}; it is not shown again`,
-    )
-  if (effectiveRole !== role && !context.output.json)
-    context.output.note(
-      `warning: ${account} is no ${role} there, so neither is the token until that role is granted`,
+      `warning: ${account} is no publisher in ${displayScope(scope)}, so neither is the token until that role is granted`,
     )
 }
 
@@ -117,24 +118,26 @@ function abilityWords(abilities: readonly string[] = []): string {
 }
 
 async function list(context: CommandContext): Promise<void> {
-  const { me, tokens } = await context.withCluster(async ({ access }) => {
+  const { me, links, tokens } = await context.withCluster(async ({ access, people }) => {
     const me = await access.whoAmI()
     const { account } = me
     if (account === undefined) throw noAccount()
     warnOfEnd(context, me)
     const { keys } = await access.account(account)
+    const { links } = await people.links()
     return {
       me,
+      links,
       tokens: keys.flatMap(({ token, ...key }) => (token === undefined ? [] : [{ ...key, token }])),
     }
   })
-  const now = { mode: me.mode, nowMs: Date.now() }
+  const now = { mode: me.mode, links, nowMs: Date.now() }
   context.output.result(
     { tokens: tokens.map((each) => ({ ...each, effectiveRole: effectiveRole(me.roles, each.token, now) })) },
     tokens.length === 0
       ? ['you have no tokens']
       : tokens.map(({ token, untilMs = 0, ...key }) =>
-          `${key.keyId}  ${formatTokenRole(me.roles, token, now)} in ${displayScope(token.scope)}${abilityWords(token.abilities)} until ${formatDay(untilMs)}, ${formatUse(key)}  ${token.label}`.trimEnd(),
+          `${key.keyId}  ${formatTokenScopes(token, (limit) => formatTokenRole(me.roles, limit, now))}${abilityWords(token.abilities)} until ${formatDay(untilMs)}, ${formatUse(key)}  ${token.label}`.trimEnd(),
         ),
   )
 }

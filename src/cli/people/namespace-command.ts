@@ -1,5 +1,6 @@
 import type { Command } from 'commander'
 import { linkAround, linksOf, prefixTaken } from '../../access/people/namespace-links.js'
+import { extensionChanges } from '../../client/link-extension.js'
 import {
   affectsOthers,
   changesOf,
@@ -7,7 +8,7 @@ import {
   planLinks,
   usualPrefixes,
 } from '../../client/namespace-plan.js'
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason, MarketplaceError } from '../../model/error.js'
 import { type Namespace, toNamespace } from '../../model/package-id.js'
 import { looksLikePrefix, toNamespaceOrPrefix, wordsInPrefix } from '../../model/prefix-scope.js'
 import { quoted } from '../../model/quoted.js'
@@ -15,10 +16,12 @@ import { bareNamespace, withStar } from '../../model/typed-namespace.js'
 import { confirmDefaults } from '../access/confirm-defaults.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
+import { earlierLines, effectLines, notExtendedLine } from './link-effects.js'
 
 interface LinkOptions {
   readonly dryRun?: true
   readonly yes?: true
+  readonly extend?: true
 }
 
 const NAME = 'The namespace, such as acme'
@@ -31,16 +34,23 @@ export const namespaceCommand: AddCommand = (parent, context) => {
     .description(
       'Give a team its names in every format. A role, token, restriction, rule, quota or webhook for the namespace covers them all.',
     )
-  const create = namespace
+  const createCommand = namespace
     .command('create')
     .summary('Reserve the names of a team in every format')
     .description(
       `Reserve @NAME/* and oci:NAME/*, and link and reserve ${usualPrefixes('NAME' as Namespace).join(', ')}. It asks first if that touches existing roles or packages.`,
     )
     .argument('<name>', NAME)
-  withLinkOptions(create)
-    .addHelpText('after', example('namespace create acme', 'access grant developers publisher @acme'))
-    .action((name, options, command) => link(context(command), name, undefined, options))
+    .argument('[prefixes...]', 'More prefixes to link, such as your Maven group and your Go path')
+  withLinkOptions(createCommand)
+    .addHelpText(
+      'after',
+      example(
+        "namespace create acme 'maven:com.acme.*' 'go:example.com/acme/*'",
+        'access grant developers publisher @acme',
+      ),
+    )
+    .action((name, prefixes, options, command) => create(context(command), name, prefixes, options))
   const linkCommand = namespace
     .command('link')
     .description('Link and reserve more prefixes')
@@ -48,7 +58,9 @@ export const namespaceCommand: AddCommand = (parent, context) => {
     .argument('<prefixes...>', `Beginnings of names, ${PREFIX}`)
   withLinkOptions(linkCommand)
     .addHelpText('after', example("namespace link acme 'pypi:shop-*'"))
-    .action((name, prefixes, options, command) => link(context(command), name, prefixes, options))
+    .action((name, prefixes, options, command) =>
+      link(context(command), parseNamespace(name), prefixes.map(parsePrefix), options),
+    )
   namespace
     .command('unlink')
     .description('Take a prefix out of a namespace. Its packages, reservation and restriction stay.')
@@ -68,19 +80,35 @@ function withLinkOptions(command: Command): Command {
   return command
     .option('--dry-run', 'Show what would happen, and change nothing')
     .option('--yes', 'Do not ask')
+    .option(
+      '--extend',
+      'Let earlier tokens, CI jobs and retention rules cover the prefixes, as a yes to the question does',
+    )
 }
 
-/** @param given undefined for the usual prefixes */
-async function link(
+async function create(
   context: CommandContext,
   name: string,
-  given: readonly string[] | undefined,
+  further: readonly string[],
+  options: LinkOptions,
+): Promise<void> {
+  const namespace = parseNamespace(name)
+  await link(context, namespace, [...usualPrefixes(namespace), ...further.map(parsePrefix)], options)
+  if (options.dryRun || context.output.json) return
+  context.output.note(
+    `to let an account or team publish them: ggen-market access grant NAME publisher @${namespace}`,
+  )
+}
+
+async function link(
+  context: CommandContext,
+  namespace: Namespace,
+  given: readonly Namespace[],
   options: LinkOptions,
 ): Promise<void> {
   const { output } = context
-  const namespace = parseNamespace(name)
   const { links } = await context.withCluster(({ people }) => people.settings())
-  const wanted = given?.map(parsePrefix) ?? usualPrefixes(namespace)
+  const wanted = [...new Set(given)]
   // `a_b` and `a-b` are two namespaces, but in most formats they have the same prefix.
   const taken = links.find(
     (each) => wanted.includes(each.prefix) && (each.namespace ?? namespace) !== namespace,
@@ -88,63 +116,52 @@ async function link(
   if (taken !== undefined) throw prefixTaken(taken)
 
   const plan = await context.withCluster((client) => planLinks(client, namespace, wanted))
-  const effects = effectLines(plan)
+  const effects = [...effectLines(plan), ...earlierLines(plan)]
   if (options.dryRun)
     return output.result({ ...plan, dryRun: true }, [
       `dry run: would give @${namespace} ${wanted.join(', ')}`,
       ...effects,
     ])
   if (!output.json) for (const line of effects) output.note(line)
-  if (affectsOthers(plan) && !options.yes && (await context.confirm('Go on?')) !== true)
-    throw new MarketplaceError({
-      reason: 'CANCELLED',
-      message: 'nothing was linked or reserved',
-      help: 'use --yes to do it without a question',
-    })
+  const extensions = extensionChanges(namespace, plan.earlier)
+  // With `--json`, nobody has seen the list, so an answer extends nothing.
+  const asksToExtend = extensions.length > 0 && !output.json
+  const isConfirmed = !options.yes && (await confirm(context, plan, asksToExtend))
+  const extended = extensions.length > 0 && (options.extend === true || (asksToExtend && isConfirmed))
 
   const changes = changesOf(plan)
   for (const change of changes) await context.changeAccess(change)
+  if (extended) for (const change of extensions) await context.changeAccess(change).catch(linkedOnly)
   const prefixes = new Set([...linksOf({ links }, namespace).map(({ prefix }) => prefix), ...wanted])
-  output.result({ ...plan, changed: changes.length > 0 }, [namesLine(namespace, [...prefixes])])
-  if (given === undefined && !output.json)
-    output.note(
-      `to let an account or team publish them: ggen-market access grant NAME publisher @${namespace}`,
-    )
+  output.result({ ...plan, changed: extended || changes.length > 0, extended }, [
+    namesLine(namespace, [...prefixes]),
+  ])
+  if (asksToExtend)
+    output.note(extended ? 'what was made before covers the new names too' : notExtendedLine(plan))
 }
 
-function effectLines({
-  namespace,
-  prefixes,
-  gains,
-  hides,
-  isRestricted,
-  retentionRules,
-}: LinkPlan): string[] {
-  const lines: string[] = []
-  for (const { prefix, packages, hasMorePackages, takenFrom, staysRestricted } of prefixes) {
-    if (packages.length > 0)
-      lines.push(
-        `${prefix} has packages, whose owners stay: ${packages.join(', ')}${hasMorePackages ? ' and more' : ''}`,
-      )
-    if (takenFrom !== undefined) lines.push(`${prefix} is no longer part of @${takenFrom} afterwards`)
-    if (staysRestricted)
-      lines.push(
-        `${prefix} stays restricted by itself, so roles in @${namespace} give nothing there. To end that afterwards: ggen-market access unrestrict '${prefix}'`,
-      )
-    else if (isRestricted) lines.push(`${prefix} becomes restricted, as @${namespace} is`)
-  }
-  if (gains.length > 0 && prefixes.some(({ staysRestricted }) => !staysRestricted))
-    lines.push(
-      `these roles in @${namespace} then hold in the prefixes too: ${gains.map(({ name, role }) => `${name} (${role})`).join(', ')}`,
-      `tokens and trusted CI jobs for @${namespace} reach the prefixes only if you make them again`,
-    )
-  if (retentionRules.length > 0)
-    lines.push(
-      `these retention rules reach the prefixes only if you set them again: ${retentionRules.join(', ')}`,
-    )
-  if (hides.length > 0)
-    lines.push(`projects install these from an upstream, and can no longer: ${hides.join(', ')}`)
-  return lines
+/** Returns whether a person has agreed. A link that touches no role and no package also goes on where nobody can be asked. @throws CANCELLED */
+async function confirm(context: CommandContext, plan: LinkPlan, asksToExtend: boolean): Promise<boolean> {
+  if (!asksToExtend && !affectsOthers(plan)) return false
+  const answer = await context.confirm(asksToExtend ? 'Link, and extend these to the new names?' : 'Go on?')
+  if (answer === true) return true
+  if (answer === undefined && !affectsOthers(plan)) return false
+  throw new MarketplaceError({
+    reason: 'CANCELLED',
+    message: 'nothing was linked or reserved',
+    help: `use --yes to do it without a question${asksToExtend ? '. That extends nothing, unless you add --extend' : ''}`,
+  })
+}
+
+/** During an upgrade, the cluster can link, but not yet extend. */
+function linkedOnly(error: unknown): never {
+  if (!hasReason(error, 'MEMBERS_OUTDATED')) throw error
+  throw new MarketplaceError({
+    reason: 'MEMBERS_OUTDATED',
+    message: `the prefixes are linked, but nothing was extended: ${error.message}`,
+    help: 'run this command again after the upgrade',
+    cause: error,
+  })
 }
 
 async function unlink(

@@ -1,7 +1,8 @@
-import { formatAccessScope } from '../../access/access-scope.js'
+import { type AccessScope, formatAccessScope } from '../../access/access-scope.js'
+import { displayNamespace } from '../../access/display-name.js'
 import { MarketplaceError } from '../../model/error.js'
-import { prefixOf } from '../../model/name-prefix.js'
-import { isPrefixScope } from '../../model/prefix-scope.js'
+import { isPrefixScope, namespacesOf } from '../../model/prefix-scope.js'
+import { shellWord } from '../../model/quoted.js'
 import { parseScopeArgument } from '../access/scope-argument.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
@@ -43,10 +44,7 @@ async function restrict(context: CommandContext, text: string, restricted: boole
       reason: 'INVALID_ARGUMENT',
       field: 'SCOPE',
       message: `only a namespace or a prefix can be restricted, and ${text} is ${name === undefined ? 'the whole registry' : 'a package'}`,
-      help:
-        name === undefined
-          ? 'run `ggen-market access mode private`'
-          : `write ${prefixOf(name) ? `'${name}-*'` : `@${namespace ?? name}`}`,
+      help: adviceFor(scope),
     })
   const isPrefix = isPrefixScope(namespace)
   const action = restricted ? 'restrictScope' : 'unrestrictScope'
@@ -58,4 +56,12 @@ async function restrict(context: CommandContext, text: string, restricted: boole
     context.output.note(
       `to let an account or team read it: ggen-market access grant NAME reader ${isPrefix ? `'${namespace}'` : `@${namespace}`}`,
     )
+}
+
+/** Says what to restrict in place of a package or the whole registry. */
+function adviceFor(scope: AccessScope): string {
+  if (scope.name === undefined) return 'run `ggen-market access mode private`'
+  const [smallest] = namespacesOf(scope)
+  if (smallest === undefined) return `if you mean a namespace, write @${scope.name.replace(/^oci:/, '')}`
+  return `the smallest scope that has it is ${shellWord(displayNamespace(smallest))}`
 }

@@ -2,6 +2,7 @@ import type { TokenRole } from '../../access/access-change.js'
 import type { AccessMode } from '../../access/mode.js'
 import type { BackupRight } from '../../access/people/backup-right.js'
 import type { Role } from '../../access/role.js'
+import type { TokenScopes } from '../../access/token-scopes.js'
 import type { IdentityUse } from '../../access/trusted-identity.js'
 import type { Reflected } from '../../interface/answer.js'
 import type { ChainLink } from '../../interface/trust-chain.js'
@@ -22,9 +23,7 @@ export interface ShownRole {
   readonly team?: string | undefined
 }
 
-export interface ShownToken {
-  readonly role: TokenRole
-  readonly scope: string
+export interface ShownToken extends TokenScopes<string> {
   readonly label: string
   /** The admin who made it, if it is of a service account. */
   readonly createdBy?: string | undefined
@@ -71,6 +70,8 @@ export interface WhoAmI extends Reflected {
 
 export interface ShownAccountKey {
   readonly keyId: KeyId
+  /** Log index of the change that added it. Absent from nodes of earlier releases. */
+  readonly addedIndex?: number | undefined
   readonly addedAtMs: number
   readonly untilMs?: number | undefined
   readonly token?: ShownToken | undefined
@@ -130,6 +131,8 @@ export interface ShownIdentity {
   readonly scope: string
   /** Log index of the change that added it. */
   readonly index: number
+  /** The prefixes that are linked to its scope, if it was found by a token of its issuer. Absent: none. */
+  readonly linkedPrefixes?: readonly string[]
   /** Set if the SSO rule lets the person in. `first`: the sign-in makes the account. */
   readonly sso?: { readonly groups: readonly string[]; readonly first: boolean } | undefined
 }
@@ -214,8 +217,17 @@ export function invitationFromMessage(message: Received<'Invitation'>): ShownInv
 }
 
 export function identityFromMessage(message: Received<'AccountIdentity'>): ShownIdentity {
-  const { account, use, issuer, claims, scope, index, sso } = message
-  return { account, use: use as IdentityUse, issuer, claims, scope, index, sso: sso ?? undefined }
+  const { account, use, issuer, claims, scope, index, sso, linkedPrefixes } = message
+  return {
+    account,
+    use: use as IdentityUse,
+    issuer,
+    claims,
+    scope,
+    index,
+    sso: sso ?? undefined,
+    ...(linkedPrefixes.length > 0 && { linkedPrefixes }),
+  }
 }
 
 export function issuerFromMessage(message: Received<'Issuer'>): ShownIssuer {
@@ -235,6 +247,7 @@ export function keyFromMessage(message: Received<'Account'>['keys'][number]): Sh
   const { keyId, addedAtMs, untilMs, token, lastUsedMs, lastDoor } = message
   return {
     keyId: keyId as KeyId,
+    addedIndex: message.addedIndex || undefined,
     addedAtMs,
     untilMs: untilMs || undefined,
     token: token === null ? undefined : tokenFromMessage(token),
@@ -270,6 +283,7 @@ export function tokenFromMessage({
   label,
   createdBy,
   abilities,
+  further,
 }: Received<'Token'>): ShownToken {
   return {
     role: role as TokenRole,
@@ -277,5 +291,8 @@ export function tokenFromMessage({
     label,
     createdBy: textOrAbsent(createdBy),
     ...(abilities.length > 0 && { abilities }),
+    ...(further.length > 0 && {
+      further: further.map((each) => ({ role: each.role as TokenRole, scope: each.scope })),
+    }),
   }
 }

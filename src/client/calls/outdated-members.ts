@@ -1,5 +1,6 @@
 import { type AccessChange, accessArguments } from '../../access/access-change.js'
 import { PULL_RULE_ARGUMENTS } from '../../access/pull-rules.js'
+import { needsScopesVersion } from '../../access/scopes-version.js'
 import { TOKEN_ABILITIES } from '../../access/token-abilities.js'
 import { CLUSTER_VERSION } from '../../model/command.js'
 import { INVENTORY_CLUSTER_VERSION } from '../../model/distribution.js'
@@ -7,6 +8,7 @@ import { hasReason, MarketplaceError } from '../../model/error.js'
 import { namesImage } from '../../model/image-name.js'
 import { fileFormatOf, prefixOf } from '../../model/name-prefix.js'
 import { PATHS_CLUSTER_VERSION } from '../../model/path-contents.js'
+import { SCOPES_CLUSTER_VERSION } from '../../model/prefix-scope.js'
 import type { RpcClient } from '../transport/rpc-client.js'
 
 /** The first cluster version with images, Python packages, people and takedowns. */
@@ -17,6 +19,7 @@ const INVENTORY_ARGUMENTS = [...PULL_RULE_ARGUMENTS, ...TOKEN_ABILITIES]
 
 /** Whether an older cluster version refuses a change in this way. Members store and hash their refusals, so those cannot say why. */
 export function isTooNew(error: unknown, change: AccessChange): boolean {
+  if (needsScopesVersion(change)) return hasReason(error, 'INVALID_NAME', 'INVALID_ARGUMENT')
   if (hasReason(error, 'INVALID_NAME'))
     return Object.values(accessArguments(change))
       .flatMap((value) => String(value).split(','))
@@ -33,6 +36,7 @@ export function isTooNew(error: unknown, change: AccessChange): boolean {
 
 /** Returns the first cluster version that has the formats and rules which a change names. */
 export function versionNamedBy(change: AccessChange): number {
+  if (needsScopesVersion(change)) return SCOPES_CLUSTER_VERSION
   if (change.action === 'setPolicy' && change.replaceable !== undefined) return PATHS_CLUSTER_VERSION
   const given = accessArguments(change)
   if (INVENTORY_ARGUMENTS.some((name) => given[name] !== undefined)) return INVENTORY_CLUSTER_VERSION

@@ -106,10 +106,11 @@ export class PeopleCalls {
       ssoRules: answer.ssoRules.map((rule) => ({ ...rule, admins: rule.admins || undefined })),
       restrictedScopes: answer.restrictedScopes,
       backupsConfirmed: answer.backupsConfirmed,
-      links: answer.links.map(({ prefix, namespace, index }) => ({
+      links: answer.links.map(({ prefix, namespace, index, extension }) => ({
         prefix: prefix as Namespace,
         namespace: (namespace || undefined) as Namespace | undefined,
         index,
+        ...(extension && { extension }),
       })),
       ...reflected(answer),
     }

@@ -50,6 +50,8 @@ export interface NamespacePolicy {
   readonly accepted?: readonly Received<'AcceptedVulnerability'>[]
   /** Only for `*`: set if nodes do not record who downloads what. */
   readonly withoutDownloadHistory?: true
+  /** Prefixes that were linked after some of the rules were set, which do not cover them. Absent: none. */
+  readonly laterLinks?: readonly Received<'LaterLink'>[]
 }
 
 /** A cleanup rule for images with its name, and at least one condition. */
@@ -168,12 +170,13 @@ export class PolicyCalls {
   ): Promise<Reflected & { readonly policies: readonly NamespacePolicy[] }> {
     const answer = await (await this.cluster()).read('policies', 'listPolicies', readDemandToMessage(demand))
     const { index, historyId, policies } = answer
-    const read = policies.map(({ pull, accepted, withoutDownloadHistory, ...each }) => ({
+    const read = policies.map(({ pull, accepted, withoutDownloadHistory, laterLinks, ...each }) => ({
       ...each,
       namespace: parsePolicyScope(each.namespace),
       ...(pull && { pull: pullRulesFromMessage(pull) }),
       ...(accepted.length > 0 && { accepted }),
       ...(withoutDownloadHistory && { withoutDownloadHistory }),
+      ...(laterLinks.length > 0 && { laterLinks }),
     }))
     return { policies: read, index, historyId }
   }

@@ -6,6 +6,7 @@ import { type BackupRight, backupRightOf } from '../../access/people/backup-righ
 import { type HeldRole, isTeam, membershipsOf, rolesOf } from '../../access/people/membership.js'
 import { SEES_ALL } from '../../access/people/visibility.js'
 import { readAcceptedChange, readSignedChange } from '../../access/signed-change.js'
+import { scopedRolesOf } from '../../access/token-scopes.js'
 import type { OwnersReceipt } from '../../interface/registry.js'
 import { assert } from '../../model/assert.js'
 import type { AccessCommand, RequestId, SignedStatement } from '../../model/command.js'
@@ -189,7 +190,7 @@ function withKeys(view: StateView, account: Account, { caller }: CallOptions): L
   const isOwn = holder?.account?.name === account.name && holder.key?.token === undefined
   const keys = [...account.keyIds, ...account.tokenIds]
     .flatMap((keyId) => book.key(keyId) ?? [])
-    .filter(({ token }) => isOwn || visibility.sees(token?.scope ?? {}))
+    .filter(({ token }) => isOwn || scopedRolesOf(token).every(({ scope }) => visibility.sees(scope)))
   return {
     account: visibleAccount(visibility, account),
     keys: keys.map((key) => ({ ...key, use: view.access.keyUse(key.keyId), backup: backup(key) })),

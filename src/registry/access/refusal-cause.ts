@@ -1,15 +1,15 @@
 // Apply stores its refusals, so their texts never change. What a caller needs beyond them is added here.
 
-import { formatAccessScope } from '../../access/access-scope.js'
+import type { AccessScope } from '../../access/access-scope.js'
 import type { AccessContext } from '../../access/access-store.js'
-import { holderOf, isHiddenFrom, isInTokenScope, type KeyHolder, openLink } from '../../access/authority.js'
-import { linkBetween, linkOf } from '../../access/people/namespace-links.js'
-import { includesRole } from '../../access/role.js'
+import { holderOf, isHiddenFrom, type KeyHolder, openLink, roleOfToken } from '../../access/authority.js'
+import { displayScope } from '../../access/display-name.js'
+import { linkBetween, linkOf, type NamespaceLink } from '../../access/people/namespace-links.js'
+import { scopedRolesOf } from '../../access/token-scopes.js'
 import { unlessRefused } from '../../model/error.js'
 import { FORMATS, managerOf } from '../../model/format.js'
 import type { KeyId } from '../../model/metadata.js'
 import { type PackageRef, packageKey } from '../../model/package-id.js'
-import { isPrefixScope } from '../../model/prefix-scope.js'
 import type { RefusedResult } from '../../state/command-result.js'
 import type { StateView } from '../../state/state-view.js'
 import { Names } from './names.js'
@@ -34,14 +34,17 @@ export function withCause(
     // The advice must not tell a token what is beyond its scope, such as the other roles of its account.
     const scope = scopeToAskFor(facts, holder, ref)
     const options = `--role publisher --scope ${scope}`
-    const help =
+    const link = laterLink(facts.book, holder, ref)
+    const extend =
+      link && `an admin can extend it: ggen-market namespace link ${link.namespace} '${link.prefix}' --extend`
+    const create =
       holder.account?.kind === 'service'
         ? `an admin can make another token: ggen-market token create ${account} --service ${options}`
         : `if ${account} has a role there, make another token: ggen-market token create NAME ${options}`
     return {
       ...refusal,
       message: `this token of ${account} may not publish ${packageKey(ref)}: ${ofToken}`,
-      help,
+      help: extend ?? create,
     }
   }
   if (refusal.reason === 'NOT_OWNER')
@@ -64,14 +67,26 @@ export function isAboutRights({ reason, details }: RefusedResult): boolean {
 function tokenFault({ book }: AccessContext, holder: KeyHolder, ref: PackageRef): string | undefined {
   const token = holder.key?.token
   if (token === undefined || token.purpose !== undefined) return undefined
-  if (!includesRole(token.role, 'publisher')) return 'it can only read'
-  if (isInTokenScope(book, holder, ref)) return undefined
-  const link = linkBetween(book.settings, token.scope, ref)
-  const { namespace, name } = token.scope
-  const isNamespace = name === undefined && !isPrefixScope(namespace)
-  if (link === undefined)
-    return `it is only for ${isNamespace ? `@${namespace}` : formatAccessScope(token.scope)}`
-  return `it is from before ${link.prefix} became part of @${link.namespace}`
+  if (roleOfToken(book, holder, ref) === 'publisher') return undefined
+  const scopes = publishingScopes(holder)
+  if (scopes.length === 0) return 'it can only read'
+  const link = laterLink(book, holder, ref)
+  if (link !== undefined) return `it is from before ${link.prefix} became part of @${link.namespace}`
+  const names = scopes.map(displayScope).join(', ')
+  return token.further === undefined ? `it is only for ${names}` : `it publishes only in ${names}`
+}
+
+function publishingScopes({ key }: KeyHolder): AccessScope[] {
+  return scopedRolesOf(key?.token).flatMap(({ role, scope }) => (role === 'publisher' ? scope : []))
+}
+
+/** Returns the link that puts a package into a scope of a token which cannot publish it. */
+function laterLink(
+  { settings }: AccessContext['book'],
+  holder: KeyHolder,
+  ref: PackageRef,
+): NamespaceLink | undefined {
+  return publishingScopes(holder).flatMap((scope) => linkBetween(settings, scope, ref) ?? [])[0]
 }
 
 /** Returns the namespace of a package, as commands take it, or else the package itself. */

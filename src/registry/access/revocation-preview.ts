@@ -1,6 +1,7 @@
 import type { AccessScope } from '../../access/access-scope.js'
 import type { AccountKey, GrantedRole } from '../../access/access-store.js'
 import { distrustedBy } from '../../access/distrust.js'
+import { scopedRolesOf } from '../../access/token-scopes.js'
 import { formatImage } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import type { KeyId } from '../../model/metadata.js'
@@ -104,7 +105,8 @@ export async function previewRevocation(
         key !== undefined &&
         key.keyId !== keyId &&
         key.revoked === undefined &&
-        sees((key.token ?? key.invitation)?.scope),
+        sees(key.invitation?.scope) &&
+        scopedRolesOf(key.token).every(({ scope }) => sees(scope)),
     ) as AccountKey[],
     roles: found.roles.flatMap(({ name, index }) => {
       const granted = book.account(name)?.roles.find((each) => each.index === index)

@@ -1,7 +1,9 @@
 import { createHash } from 'node:crypto'
-import type { AccountIdentity } from '../../access/access-store.js'
+import type { AccessReader, AccountIdentity } from '../../access/access-store.js'
 import type { AccountName } from '../../access/account-name.js'
+import { openLink } from '../../access/authority.js'
 import type { Issuer } from '../../access/issuer.js'
+import { coversMadeAt, linksOf } from '../../access/people/namespace-links.js'
 import { ssoRuleOf } from '../../access/people/sso-rule.js'
 import { readSignedChange } from '../../access/signed-change.js'
 import { hasClaims, type TrustedIdentity, untrustedEvent } from '../../access/trusted-identity.js'
@@ -17,6 +19,8 @@ import { allowedSignIn, type SsoContext, type SsoSignIn } from './sso.js'
 import { withUserInfo } from './user-info.js'
 
 export interface FoundIdentity extends AccountIdentity {
+  /** The prefixes in which a CI job can publish through the links of its scope. */
+  readonly linkedPrefixes?: readonly string[]
   readonly account: AccountName
   /** Set if the SSO rule lets the person in. Then they sign this, and not `signIn`. */
   readonly sso?: SsoSignIn | undefined
@@ -95,7 +99,7 @@ export class SignIns {
       const identities = account.identities ?? []
       return identities
         .filter((each) => each.issuer === issuer && each.use === use && hasClaims(each, claims))
-        .map((each) => ({ ...each, account: name }))
+        .map((each) => ({ ...each, account: name, linkedPrefixes: linkedPrefixesOf(book, each) }))
     })
     const found = matching.filter((each) => untrustedEvent(each, claims) === undefined)
     if (found.length === 0) for (const each of matching) checkEvent(each, verified)
@@ -196,4 +200,10 @@ function otherIdentity(): MarketplaceError {
     message: 'the identity token does not prove the identity that was signed',
     help: 'sign one of those that FindIdentities returns for it',
   })
+}
+
+function linkedPrefixesOf(book: AccessReader, { scope, index }: AccountIdentity): string[] {
+  return linksOf(book.settings, scope.namespace)
+    .filter((link) => coversMadeAt(link, index) && openLink(book, scope, { namespace: link.prefix }))
+    .map(({ prefix }) => prefix)
 }

@@ -1,12 +1,22 @@
 import { cleanupRuleOf } from '../../access/image-rules.js'
-import { NO_CONDITIONS, type RetentionRule } from '../../access/policy-retention.js'
+import { isInScope } from '../../access/name-scopes.js'
+import { coversMadeAt } from '../../access/people/namespace-links.js'
+import { NO_CONDITIONS, type RetentionRule, SNAPSHOT_SCOPES } from '../../access/policy-retention.js'
 import type { PolicyScope } from '../../access/policy-scope.js'
-import { formatPolicyScope } from '../../access/policy-scope.js'
+import { EVERYWHERE, formatPolicyScope } from '../../access/policy-scope.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import { quoted, shellWord } from '../../model/quoted.js'
 import type { ReadDemand } from '../../model/read-demand.js'
-import { retentionRulesOf, ruleOf } from '../../state/policy/policies.js'
+import {
+  linksIn,
+  type Policy,
+  retentionRulesOf,
+  ruleOf,
+  type SignedRule,
+} from '../../state/policy/policies.js'
+import { SNAPSHOT_RULE } from '../../state/policy/snapshot-rule.js'
+import type { StateView } from '../../state/state-view.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { LongWork } from '../long-work.js'
 import { openView } from '../read-view.js'
@@ -22,6 +32,7 @@ export async function listPolicies(
   const nowMs = Math.max(view.logTimeMs, context.clock.wallMs())
   const policies = (await view.policies.list()).map((policy) => ({
     ...policy,
+    laterLinks: laterLinksOf(view, policy),
     accepted: policy.accepted.filter(
       (each) => each.untilMs > nowMs && view.visibility.sees(each.package ?? {}),
     ),
@@ -37,9 +48,36 @@ export async function listPolicies(
   return { index: view.appliedIndex, policies }
 }
 
+/** Returns the linked prefixes that some named rules of a policy do not cover, because they were set before the link. */
+function laterLinksOf(
+  view: StateView,
+  { scope, retention, cleanup }: Policy,
+): { prefix: string; rules: string[] }[] {
+  return linksIn(view.accessFacts().book.settings, scope).flatMap((link) => {
+    const earlier = [...retention, ...cleanup].filter(({ setIndex }) => !coversMadeAt(link, setIndex))
+    if (earlier.length === 0 || !view.visibility.sees({ namespace: link.prefix })) return []
+    return { prefix: link.prefix, rules: [...new Set(earlier.map(({ rule }) => rule))] }
+  })
+}
+
+/** Returns the rules that are set for a scope, and the built-in one if it can purge there. */
+function rulesIn(view: StateView, scope: PolicyScope): readonly SignedRule[] {
+  const own = retentionRulesOf(view.policies.in(scope))
+  const { settings } = view.accessFacts().book
+  const linked = linksIn(settings, scope).map(({ prefix }) => prefix)
+  const prefixes = scope === EVERYWHERE ? SNAPSHOT_SCOPES : [scope, ...linked]
+  const hasBuiltIn = prefixes.some(
+    (namespace) =>
+      SNAPSHOT_SCOPES.some((format) => isInScope(settings, { namespace }, { namespace: format })) &&
+      view.visibility.sees({ namespace }) &&
+      view.policies.followsDefaults({ namespace }),
+  )
+  return hasBuiltIn ? [...own, SNAPSHOT_RULE] : own
+}
+
 /**
  * Finds what retention rules would purge, and why the other versions stay. Suspended rules count too.
- * @param wanted a rule with conditions, as if it were set; or the name of one that is set. Absent: all that are set
+ * @param wanted a rule with conditions, as if it were set; or the name of one that is set. Absent: all that are set, and the built-in one
  * @throws INVALID_ARGUMENT, DEADLINE, CANCELLED
  */
 export async function previewPurge(
@@ -52,7 +90,7 @@ export async function previewPurge(
   await using view = await openView(context, demand, options)
   const { clock } = context
   const work = new LongWork(clock, 'the search for versions to purge', LIMITS.matchMs, options)
-  const stored = retentionRulesOf(view.policies.in(scope))
+  const stored = rulesIn(view, scope)
   // Only a rule with a name reaches linked prefixes.
   const asIfSet = (rule: RetentionRule) =>
     rule.rule === '' ? rule : { ...rule, setIndex: view.appliedIndex + 1 }
@@ -61,7 +99,8 @@ export async function previewPurge(
   if (shown.length === 0) throw noRule(scope, wanted as string | undefined)
   const isShown = (name: string) => shown.some(({ rule }) => rule === name)
   // The other rules count too: what they purge needs nothing any more.
-  const rules = [...shown, ...stored.filter(({ rule }) => !isShown(rule))]
+  const others = stored.filter(({ rule, isBuiltIn }) => !isShown(rule) && !isBuiltIn)
+  const rules = [...shown, ...others]
   const nowMs = Math.max(view.logTimeMs, clock.wallMs())
   const kept = new Map<string, number>()
   const keep = (reason: string) => kept.set(reason, (kept.get(reason) ?? 0) + 1)

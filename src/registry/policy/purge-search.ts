@@ -10,6 +10,7 @@ import { admittedBy, requirementOf } from '../../model/version-matcher.js'
 import type { PackageRecord } from '../../state/package/packages.js'
 import type { SignedRule } from '../../state/policy/policies.js'
 import { type KeptReason, keptBy } from '../../state/policy/retention.js'
+import { builtInRulesOf } from '../../state/policy/snapshot-rule.js'
 import type { StateView } from '../../state/state-view.js'
 import type { LongWork } from '../long-work.js'
 
@@ -64,6 +65,7 @@ function holdsFor(
   rule: Pick<SignedRule, 'setIndex' | 'isBuiltIn'>,
   ref: PackageRef,
 ): boolean {
+  if (rule.isBuiltIn && builtInRulesOf(ref).length === 0) return false
   if (scope === EVERYWHERE || rule.isBuiltIn) return view.policies.followsDefaults(ref)
   return retentionReaches(view.accessFacts().book, scope, rule, ref)
 }

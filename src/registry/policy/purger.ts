@@ -57,16 +57,18 @@ export class Purger implements AsyncDisposable {
   async #look(): Promise<void> {
     const { state, clock } = this.parts
     const atMs = clock.monotonicMs()
-    const found = await (async () => {
+    const { found, links } = await (async () => {
       // Stale is enough: apply checks the policy again, and the next look sees a new one.
       await using view = await state.view({ consistency: 'stale' })
       const builtIn = view.policies.isSuspended(SNAPSHOT_RULE) ? [] : SNAPSHOT_SCOPES
-      return [
+      const found = [
         ...(await view.policies.retention()),
         ...builtIn.map((scope) => ({ scope, rules: [SNAPSHOT_RULE] })),
       ]
+      return { found, links: view.accessFacts().book.settings?.links }
     })()
-    const policies = JSON.stringify(found)
+    // Links decide what the rules cover.
+    const policies = JSON.stringify([found, links])
     if (this.#done?.policies === policies && atMs - this.#done.atMs < ROUND_MS) return
     for (const { scope, rules } of found) await this.#purge(scope, rules)
     if (this.#task.leads) this.#done = { policies, atMs }

@@ -171,7 +171,9 @@ import type { KeptImages as ggen_marketplace_v1_KeptImages, KeptImages__Output a
 import type { KeptVersion as ggen_marketplace_v1_KeptVersion, KeptVersion__Output as ggen_marketplace_v1_KeptVersion__Output } from './ggen/marketplace/v1/KeptVersion.js'
 import type { KeptVersions as ggen_marketplace_v1_KeptVersions, KeptVersions__Output as ggen_marketplace_v1_KeptVersions__Output } from './ggen/marketplace/v1/KeptVersions.js'
 import type { KeyOwnership as ggen_marketplace_v1_KeyOwnership, KeyOwnership__Output as ggen_marketplace_v1_KeyOwnership__Output } from './ggen/marketplace/v1/KeyOwnership.js'
+import type { LaterLink as ggen_marketplace_v1_LaterLink, LaterLink__Output as ggen_marketplace_v1_LaterLink__Output } from './ggen/marketplace/v1/LaterLink.js'
 import type { LeafProof as ggen_marketplace_v1_LeafProof, LeafProof__Output as ggen_marketplace_v1_LeafProof__Output } from './ggen/marketplace/v1/LeafProof.js'
+import type { LinkExtension as ggen_marketplace_v1_LinkExtension, LinkExtension__Output as ggen_marketplace_v1_LinkExtension__Output } from './ggen/marketplace/v1/LinkExtension.js'
 import type { ListAccessChangesRequest as ggen_marketplace_v1_ListAccessChangesRequest, ListAccessChangesRequest__Output as ggen_marketplace_v1_ListAccessChangesRequest__Output } from './ggen/marketplace/v1/ListAccessChangesRequest.js'
 import type { ListAccessChangesResponse as ggen_marketplace_v1_ListAccessChangesResponse, ListAccessChangesResponse__Output as ggen_marketplace_v1_ListAccessChangesResponse__Output } from './ggen/marketplace/v1/ListAccessChangesResponse.js'
 import type { ListAccountsRequest as ggen_marketplace_v1_ListAccountsRequest, ListAccountsRequest__Output as ggen_marketplace_v1_ListAccountsRequest__Output } from './ggen/marketplace/v1/ListAccountsRequest.js'
@@ -672,7 +674,9 @@ export interface Messages {
   'ggen.marketplace.v1.KeptVersion': { input: ggen_marketplace_v1_KeptVersion; output: ggen_marketplace_v1_KeptVersion__Output }
   'ggen.marketplace.v1.KeptVersions': { input: ggen_marketplace_v1_KeptVersions; output: ggen_marketplace_v1_KeptVersions__Output }
   'ggen.marketplace.v1.KeyOwnership': { input: ggen_marketplace_v1_KeyOwnership; output: ggen_marketplace_v1_KeyOwnership__Output }
+  'ggen.marketplace.v1.LaterLink': { input: ggen_marketplace_v1_LaterLink; output: ggen_marketplace_v1_LaterLink__Output }
   'ggen.marketplace.v1.LeafProof': { input: ggen_marketplace_v1_LeafProof; output: ggen_marketplace_v1_LeafProof__Output }
+  'ggen.marketplace.v1.LinkExtension': { input: ggen_marketplace_v1_LinkExtension; output: ggen_marketplace_v1_LinkExtension__Output }
   'ggen.marketplace.v1.ListAccessChangesRequest': { input: ggen_marketplace_v1_ListAccessChangesRequest; output: ggen_marketplace_v1_ListAccessChangesRequest__Output }
   'ggen.marketplace.v1.ListAccessChangesResponse': { input: ggen_marketplace_v1_ListAccessChangesResponse; output: ggen_marketplace_v1_ListAccessChangesResponse__Output }
   'ggen.marketplace.v1.ListAccountsRequest': { input: ggen_marketplace_v1_ListAccountsRequest; output: ggen_marketplace_v1_ListAccountsRequest__Output }

@@ -9,6 +9,7 @@ import { isRetentionChange, RETENTION_CLUSTER_VERSION } from '../../access/polic
 import { PULL_RULE_ARGUMENTS } from '../../access/pull-rules.js'
 import { TAKEDOWN_CLUSTER_VERSION } from '../../access/takedown-change.js'
 import { TOKEN_ABILITIES } from '../../access/token-abilities.js'
+import { FURTHER_ARGUMENTS } from '../../access/token-scopes.js'
 import { isLockPinChange } from '../../access/upstream/lock-pins.js'
 import { isOldAddressChange } from '../../access/upstream/old-address-change.js'
 import { isCacheChange } from '../../access/upstream/upstream-change.js'
@@ -20,6 +21,7 @@ import { PREFIXED_NAMES_CLUSTER_VERSION } from '../../model/name-prefix.js'
 import { OLD_ADDRESSES_CLUSTER_VERSION } from '../../model/old-address.js'
 import { namespaceRuleOf } from '../../model/package-id.js'
 import { PATHS_CLUSTER_VERSION } from '../../model/path-contents.js'
+import { SCOPES_CLUSTER_VERSION } from '../../model/prefix-scope.js'
 import { type PackageChange, readPackageChange } from '../../trust/package-change.js'
 import { EVICTION_CLUSTER_VERSION } from '../upstream/cache-settings.js'
 import { MOVES_CLUSTER_VERSION } from '../upstream/moved-packages.js'
@@ -46,6 +48,7 @@ export function accessReader(clusterVersion: number): ReadChange<AccessChange> {
     ...(clusterVersion < INVENTORY_CLUSTER_VERSION
       ? [...PULL_RULE_ARGUMENTS, ...TOKEN_ABILITIES, 'events=advisories.matched']
       : []),
+    ...(clusterVersion < SCOPES_CLUSTER_VERSION ? FURTHER_ARGUMENTS : []),
     ...laterFormats(clusterVersion),
     ...(clusterVersion < IMAGES_CLUSTER_VERSION
       ? ['events=image.pushed', 'events=image.deleted', 'immutableTags', 'protocol=oci']
@@ -63,6 +66,7 @@ export function accessReader(clusterVersion: number): ReadChange<AccessChange> {
 function firstVersionWith(action: string): number {
   if (action === 'setClientSecret') return CLIENT_SECRETS_CLUSTER_VERSION
   if (action === 'linkPrefix' || action === 'unlinkPrefix') return LINKS_CLUSTER_VERSION
+  if (action === 'extendLink') return SCOPES_CLUSTER_VERSION
   if (isMoveChange({ action })) return MOVES_CLUSTER_VERSION
   if (isPeopleChange({ action })) return PEOPLE_CLUSTER_VERSION
   if (isOldAddressChange({ action })) return OLD_ADDRESSES_CLUSTER_VERSION

@@ -4,6 +4,7 @@ import type { AccountName } from '../../access/account-name.js'
 import type { NamespaceLink } from '../../access/people/namespace-links.js'
 import { ROLES, type Role } from '../../access/role.js'
 import { abilitiesOf, TOKEN_ABILITIES, withAbilities } from '../../access/token-abilities.js'
+import type { ScopedRole } from '../../access/token-scopes.js'
 import type { Decoder, Encoder } from '../../model/codec.js'
 import type { Namespace } from '../../model/package-id.js'
 
@@ -58,7 +59,12 @@ export function encodeKeyTail(out: Encoder, { token, invitation }: AccountKey): 
     out.text(formatAccessScope(scope)).bool(existing === true)
   })
   const abilities = abilitiesOf(token)
-  if (abilities.length > 0) out.list(abilities, (each) => out.byte(TOKEN_ABILITIES.indexOf(each)))
+  const further = token?.further
+  // Each list at the end needs those before it.
+  if (abilities.length > 0 || further !== undefined)
+    out.list(abilities, (each) => out.byte(TOKEN_ABILITIES.indexOf(each)))
+  if (further !== undefined)
+    out.list(further, ({ role, scope }) => out.byte(ROLES.indexOf(role)).text(formatAccessScope(scope)))
 }
 
 export function withKeyTail(input: Decoder, key: AccountKey): AccountKey {
@@ -74,7 +80,16 @@ export function withKeyTail(input: Decoder, key: AccountKey): AccountKey {
   }))
   const codes = input.remaining === 0 ? [] : input.list(() => input.byte())
   const abilities = withAbilities(TOKEN_ABILITIES.filter((_, code) => codes.includes(code)))
-  return { ...key, token: key.token && { ...key.token, backup, createdBy, ...abilities }, invitation }
+  const scopes = input.remaining > 0 && { further: input.list(() => decodeScopedRole(input)) }
+  return {
+    ...key,
+    token: key.token && { ...key.token, backup, createdBy, ...abilities, ...scopes },
+    invitation,
+  }
+}
+
+function decodeScopedRole(input: Decoder): ScopedRole {
+  return { role: ROLES[input.byte()] as ScopedRole['role'], scope: parseAccessScope(input.text()) }
 }
 
 export function hasSettingsTail({ backupsConfirmed, restricted, ssoRules, links }: AccessSettings): boolean {
@@ -91,13 +106,17 @@ export function encodeSettingsTail(out: Encoder, settings: AccessSettings): void
     }),
   )
   // From cluster version 5 on.
-  if (settings.links !== undefined)
-    out.list(settings.links, ({ prefix, namespace, index }) =>
-      out
-        .text(prefix)
-        .text(namespace ?? '')
-        .uint(index),
-    )
+  if (settings.links !== undefined) encodeLinks(out, settings.links)
+}
+
+function encodeLinks(out: Encoder, links: readonly NamespaceLink[]): void {
+  out.list(links, ({ prefix, namespace = '', index }) => out.text(prefix).text(namespace).uint(index))
+  // The fields of cluster version 6 follow the list, in its order.
+  if (!links.some(({ keepsDefaults, extension }) => isSet(keepsDefaults, extension))) return
+  for (const { keepsDefaults, extension } of links) {
+    out.bool(keepsDefaults === true)
+    out.optional(extension, ({ index, untilIndex }) => out.uint(index).uint(untilIndex))
+  }
 }
 
 export function decodeSettingsTail(input: Decoder): Partial<AccessSettings> {
@@ -120,8 +139,18 @@ export function decodeSettingsTail(input: Decoder): Partial<AccessSettings> {
         })),
       })),
     ),
-    ...(input.remaining > 0 && { links: input.list(() => decodeLink(input)) }),
+    ...(input.remaining > 0 && { links: decodeLinks(input) }),
   }
+}
+
+function decodeLinks(input: Decoder): NamespaceLink[] {
+  const links = input.list(() => decodeLink(input))
+  if (input.remaining === 0) return links
+  return links.map((link) => ({
+    ...link,
+    keepsDefaults: readFlag(input),
+    extension: input.optional(() => ({ index: input.uint(), untilIndex: input.uint() })),
+  }))
 }
 
 function decodeLink(input: Decoder): NamespaceLink {

@@ -15,7 +15,7 @@ export const DETAIL_LENGTH_MAX = 200
 
 /** The signed arguments that the audit log shows, in this order. Addresses of webhooks and upstreams, and settings of plugins, may hold secrets. */
 const SHOWN = `
-  file tag tags digest role mode kind team teams group label webhook events upstream rule plugin package packages prefix versions alias issuer use subject claims allow
+  file tag tags digest role publisherScopes readerScopes mode kind team teams group label webhook events upstream rule plugin package packages prefix versions alias issuer use subject claims allow
   admins expiresDays keyId add promote remove bytesMax versionsMax sizeBytesMax unusedDaysMax signersMin purgePrereleasesDays licenses names
   required minDependencyAgeDays keepLast olderThanDays notDownloadedDays notPulledDays repositories untagged immutableTags replaceable releases existing purpose backup
   scan advisories noDelete pullSignedBy pullScanned pullSeverityMax accept downloadHistory until compromisedSince batchSha256 reason`

@@ -1,6 +1,8 @@
+import type { AccessScope } from '../../access/access-scope.js'
 import { type CleanupRule, cleanupRuleOf } from '../../access/image-rules.js'
+import { scopesOf } from '../../access/name-scopes.js'
 import type { LinkSettings, NamespaceLink } from '../../access/people/namespace-links.js'
-import { linkOf, linksOf } from '../../access/people/namespace-links.js'
+import { coversMadeAt, linksAround, linksOf } from '../../access/people/namespace-links.js'
 import type { PolicyChange } from '../../access/policy-change.js'
 import {
   cleanupPartOf,
@@ -22,8 +24,6 @@ import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import type { KeyId } from '../../model/metadata.js'
-import type { PackageRef } from '../../model/package-id.js'
-import { namespacesOf } from '../../model/prefix-scope.js'
 import type { QuotaScope } from '../../model/quota-scope.js'
 import { keyIdOf } from '../../trust/public-key.js'
 import { proofOfSignature } from '../../trust/transparency/registry-event.js'
@@ -156,7 +156,7 @@ export function changeRetention(
     if (old === undefined && oldCleanup !== undefined) throw otherKind(change, 'images')
     // Set again, a rule reaches the prefixes that were linked since.
     const isBeforeLink = linksIn(readAccessSettings(writer), change.namespace).some(
-      (link) => link.index > (old?.setIndex ?? 0),
+      (link) => !coversMadeAt(link, old?.setIndex),
     )
     const isPartSame = part === undefined ? oldCleanup === undefined : stands(oldCleanup, part, cleanupRuleOf)
     if (!isBeforeLink && isPartSame && stands<RetentionRule>(old, change, ruleOf)) return false
@@ -208,11 +208,21 @@ function hasRetention(policy: Policy): boolean {
 export function followsDefaults(
   reader: StateReader,
   settings: LinkSettings | undefined,
-  ref: PackageRef,
+  ref: AccessScope,
 ): boolean {
-  const around = namespacesOf(ref)
-  const linked = around.flatMap((namespace) => linkOf(settings, { namespace })?.namespace ?? [])
-  return ![...around, ...linked].some((scope) => hasRetention(readPolicy(reader, scope)))
+  const links = linksAround(settings, ref)
+  if (links.some((link) => endsDefaults(reader, link))) return false
+  const linked = links[0]?.namespace
+  const others = scopesOf(settings, ref).filter((scope) => linked === undefined || scope !== linked)
+  return !others.some((scope) => hasRetention(readPolicy(reader, scope)))
+}
+
+/** Whether the rules of a namespace keep the defaults away from a prefix that is linked to it. */
+function endsDefaults(reader: StateReader, link: NamespaceLink): boolean {
+  if (link.namespace === undefined) return false
+  const policy = readPolicy(reader, link.namespace)
+  if (!link.keepsDefaults) return hasRetention(policy)
+  return [...policy.retention, ...policy.cleanup].some(({ setIndex }) => coversMadeAt(link, setIndex))
 }
 
 /** Returns the rules for the images of a namespace: its own, or else the defaults of the registry. */
@@ -395,7 +405,7 @@ export class StoredPolicies {
   }
 
   /** See {@link followsDefaults}. */
-  followsDefaults(ref: PackageRef): boolean {
+  followsDefaults(ref: AccessScope): boolean {
     return followsDefaults(this.reader, readAccessSettings(this.reader), ref)
   }
 

@@ -36,7 +36,8 @@ export function accountRoutes(app: FastifyInstance, parts: GatewayParts): void {
     const { keyId } = caller.requiredSigner
     const { access } = caller.client
     const { account, roles, mode } = await access.whoAmI()
-    const now = { mode, nowMs: parts.clock.wallMs() }
+    const { links } = await caller.client.people.links()
+    const now = { mode, links, nowMs: parts.clock.wallMs() }
     const keys = account === undefined ? [] : (await access.account(account)).keys
     const objects = keys.flatMap(({ keyId: key, addedAtMs, untilMs, token }) =>
       token === undefined

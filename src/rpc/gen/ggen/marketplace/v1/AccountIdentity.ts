@@ -11,6 +11,7 @@ export interface AccountIdentity {
   'scope'?: (string);
   'index'?: (number | string | Long);
   'sso'?: (_ggen_marketplace_v1_SsoSignIn | null);
+  'linkedPrefixes'?: (string)[];
 }
 
 export interface AccountIdentity__Output {
@@ -21,4 +22,5 @@ export interface AccountIdentity__Output {
   'scope': (string);
   'index': (number);
   'sso': (_ggen_marketplace_v1_SsoSignIn__Output | null);
+  'linkedPrefixes': (string)[];
 }

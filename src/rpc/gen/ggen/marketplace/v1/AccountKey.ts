@@ -11,6 +11,7 @@ export interface AccountKey {
   'lastUsedMs'?: (number | string | Long);
   'lastDoor'?: (string);
   'backup'?: (string);
+  'addedIndex'?: (number | string | Long);
 }
 
 export interface AccountKey__Output {
@@ -21,4 +22,5 @@ export interface AccountKey__Output {
   'lastUsedMs': (number);
   'lastDoor': (string);
   'backup': (string);
+  'addedIndex': (number);
 }

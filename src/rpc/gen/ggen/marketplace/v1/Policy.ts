@@ -4,6 +4,7 @@ import type { RetentionRule as _ggen_marketplace_v1_RetentionRule, RetentionRule
 import type { CleanupRule as _ggen_marketplace_v1_CleanupRule, CleanupRule__Output as _ggen_marketplace_v1_CleanupRule__Output } from '../../../ggen/marketplace/v1/CleanupRule.js';
 import type { PullRules as _ggen_marketplace_v1_PullRules, PullRules__Output as _ggen_marketplace_v1_PullRules__Output } from '../../../ggen/marketplace/v1/PullRules.js';
 import type { AcceptedVulnerability as _ggen_marketplace_v1_AcceptedVulnerability, AcceptedVulnerability__Output as _ggen_marketplace_v1_AcceptedVulnerability__Output } from '../../../ggen/marketplace/v1/AcceptedVulnerability.js';
+import type { LaterLink as _ggen_marketplace_v1_LaterLink, LaterLink__Output as _ggen_marketplace_v1_LaterLink__Output } from '../../../ggen/marketplace/v1/LaterLink.js';
 
 export interface Policy {
   'namespace'?: (string);
@@ -20,6 +21,7 @@ export interface Policy {
   'pull'?: (_ggen_marketplace_v1_PullRules | null);
   'accepted'?: (_ggen_marketplace_v1_AcceptedVulnerability)[];
   'withoutDownloadHistory'?: (boolean);
+  'laterLinks'?: (_ggen_marketplace_v1_LaterLink)[];
 }
 
 export interface Policy__Output {
@@ -37,4 +39,5 @@ export interface Policy__Output {
   'pull': (_ggen_marketplace_v1_PullRules__Output | null);
   'accepted': (_ggen_marketplace_v1_AcceptedVulnerability__Output)[];
   'withoutDownloadHistory': (boolean);
+  'laterLinks': (_ggen_marketplace_v1_LaterLink__Output)[];
 }

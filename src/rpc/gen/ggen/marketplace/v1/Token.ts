@@ -1,5 +1,6 @@
 // Generated from proto/ggen/marketplace/v1/trust_service.proto by `npm run proto`; do not edit.
 
+import type { GrantedRole as _ggen_marketplace_v1_GrantedRole, GrantedRole__Output as _ggen_marketplace_v1_GrantedRole__Output } from '../../../ggen/marketplace/v1/GrantedRole.js';
 
 export interface Token {
   'role'?: (string);
@@ -7,6 +8,7 @@ export interface Token {
   'label'?: (string);
   'createdBy'?: (string);
   'abilities'?: (string)[];
+  'further'?: (_ggen_marketplace_v1_GrantedRole)[];
 }
 
 export interface Token__Output {
@@ -15,4 +17,5 @@ export interface Token__Output {
   'label': (string);
   'createdBy': (string);
   'abilities': (string)[];
+  'further': (_ggen_marketplace_v1_GrantedRole__Output)[];
 }
