@@ -2,7 +2,7 @@ import type { AccessChange } from '../src/access/access-change.js'
 import type { AccessScope } from '../src/access/access-scope.js'
 import { isWholeRegistry } from '../src/access/access-scope.js'
 import { displayScope } from '../src/access/display-name.js'
-import { scopedRolesOf, type TokenScopes } from '../src/access/token-scopes.js'
+import { scopedRolesOf, type TokenScopes } from '../src/access/people/token-scopes.js'
 import { identityText, type TrustedIdentity } from '../src/access/trusted-identity.js'
 
 /** Says what a change to access did, as in `ada made bob a publisher in acme/`. Everything but its subject. */

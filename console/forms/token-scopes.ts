@@ -1,7 +1,7 @@
 // The field `scope` of a form for a token takes several scopes, with spaces between them.
 import type { SignedArguments } from '../../src/access/access-change.js'
 import { formatAccessScope, parseAccessScope } from '../../src/access/access-scope.js'
-import { furtherArguments, type TokenScopes } from '../../src/access/token-scopes.js'
+import { furtherArguments, type TokenScopes } from '../../src/access/people/token-scopes.js'
 import { parseTokenScopes } from '../../src/client/typed-token-scopes.js'
 import { canonicalScope } from '../../src/model/typed-namespace.js'
 import { option, type Typed } from './form.js'

@@ -1,17 +1,17 @@
-import { isAddress } from '../model/address.js'
 import { assertNever } from '../model/assert.js'
 import { bytesToHex } from '../model/codec.js'
 import type { Quota } from '../model/command.js'
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import type { KeyId } from '../model/metadata.js'
-import { type NodeId, toNodeId } from '../model/node-id.js'
+import type { NodeId } from '../model/node-id.js'
 import type { NamespaceRule } from '../model/package-id.js'
 import { formatQuotaScope, parseQuotaScope, type QuotaScope } from '../model/quota-scope.js'
 import { quoted } from '../model/quoted.js'
 import { type AccessScope, formatAccessScope, parseAccessScope } from './access-scope.js'
 import { type AccountName, toAccountName } from './account-name.js'
 import { type AdvisoryChange, advisoryChangeArguments, readAdvisoryChange } from './advisory-change.js'
+import { readAddedMember, readMemberId } from './approved-members.js'
 import { type ClientSecretChange, readClientSecretChange } from './client-secret.js'
 import { type IdentityChange, identityChangeArguments, readIdentityChange } from './identity-change.js'
 import { JsonFields } from './json-fields.js'
@@ -23,6 +23,7 @@ import {
   peopleChangeArguments,
   readPeopleChange,
 } from './people/people-change.js'
+import { furtherArguments, readFurtherScopes, type ScopedRole } from './people/token-scopes.js'
 import {
   isPluginChange,
   type PluginChange,
@@ -38,7 +39,6 @@ import {
 } from './policy-retention.js'
 import { ROLES, type Role } from './role.js'
 import { readTakedownChange, type TakedownChange, takedownArguments } from './takedown-change.js'
-import { furtherArguments, readFurtherScopes, type ScopedRole } from './token-scopes.js'
 import {
   isUpstreamChange,
   readUpstreamChange,
@@ -354,9 +354,9 @@ function readFields(action: string, fields: JsonFields): AccessChange {
     case 'changeMembers':
       return {
         action: 'changeMembers',
-        add: memberOf(fields.optionalText('add')),
-        promote: nodeOf(fields.optionalText('promote'), 'promote'),
-        remove: nodeOf(fields.optionalText('remove'), 'remove'),
+        add: readAddedMember(fields.optionalText('add')),
+        promote: readMemberId(fields.optionalText('promote'), 'promote'),
+        remove: readMemberId(fields.optionalText('remove'), 'remove'),
         nodeKey: fields.optionalBytes('nodeKey', PUBLIC_KEY_BYTES),
       }
     case 'setQuota':
@@ -447,23 +447,6 @@ export function unknownAction(action: string): MarketplaceError {
     message: `${quoted(action)} is not an action that this release knows`,
     help: 'use the same release on the client and on all members',
   })
-}
-
-function memberOf(text: string | undefined): { readonly id: NodeId; readonly address: string } | undefined {
-  if (text === undefined) return undefined
-  const at = text.indexOf('=')
-  const address = text.slice(at + 1)
-  if (at > 0 && isAddress(address)) return { id: toNodeId(text.slice(0, at), 'arguments.add'), address }
-  throw new MarketplaceError({
-    reason: 'INVALID_ARGUMENT',
-    field: 'arguments.add',
-    message: `${quoted(text)} is not ID=HOST:PORT`,
-    help: 'sign the id of the node and the address at which the other nodes reach it',
-  })
-}
-
-function nodeOf(text: string | undefined, name: string): NodeId | undefined {
-  return text === undefined ? undefined : toNodeId(text, `arguments.${name}`)
 }
 
 function labelOf(fields: JsonFields): string {

@@ -10,9 +10,9 @@ import type { AccessMode } from './mode.js'
 import type { NamespaceLink } from './people/namespace-links.js'
 import type { InvitationTerms } from './people/people-change.js'
 import type { SsoRule } from './people/sso-rule.js'
+import type { TokenScopes } from './people/token-scopes.js'
 import type { Role } from './role.js'
 import type { TokenAbilities } from './token-abilities.js'
-import type { TokenScopes } from './token-scopes.js'
 import type { IdentityUse, TrustedIdentity } from './trusted-identity.js'
 
 /** A role that an account has in a scope. */

@@ -1,5 +1,9 @@
+import { isAddress } from '../model/address.js'
 import { bytesEqual } from '../model/codec.js'
+import { MarketplaceError } from '../model/error.js'
 import type { NodeId } from '../model/node-id.js'
+import { toNodeId } from '../model/node-id.js'
+import { quoted } from '../model/quoted.js'
 
 /** A member as the admins want it. */
 export interface ApprovedMember {
@@ -77,4 +81,25 @@ export function keepsKeys(
     const expected = member?.publicKey ?? approved?.find((each) => each.id === id)?.publicKey
     return expected === undefined || bytesEqual(expected, publicKey)
   })
+}
+
+/** Reads the signed argument `add`. Apply stores the refusal, so its texts never change. @throws INVALID_ARGUMENT */
+export function readAddedMember(
+  text: string | undefined,
+): { readonly id: NodeId; readonly address: string } | undefined {
+  if (text === undefined) return undefined
+  const at = text.indexOf('=')
+  const address = text.slice(at + 1)
+  if (at > 0 && isAddress(address)) return { id: toNodeId(text.slice(0, at), 'arguments.add'), address }
+  throw new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field: 'arguments.add',
+    message: `${quoted(text)} is not ID=HOST:PORT`,
+    help: 'sign the id of the node and the address at which the other nodes reach it',
+  })
+}
+
+/** @param name of the signed argument @throws INVALID_ARGUMENT */
+export function readMemberId(text: string | undefined, name: string): NodeId | undefined {
+  return text === undefined ? undefined : toNodeId(text, `arguments.${name}`)
 }

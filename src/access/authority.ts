@@ -11,8 +11,8 @@ import { isInScope, scopesOf } from './name-scopes.js'
 import { accountUntilMs, type HeldRole, rolesOf } from './people/membership.js'
 import type { LinkSettings, NamespaceLink } from './people/namespace-links.js'
 import { coversMadeAt, linkBetween, linksOf, restrictingLink } from './people/namespace-links.js'
+import { scopedRolesOf } from './people/token-scopes.js'
 import { includesRole, lesserRole, type Role } from './role.js'
-import { scopedRolesOf } from './token-scopes.js'
 
 /** Whoever uses a key: an account, or only the key itself. */
 export interface KeyHolder {

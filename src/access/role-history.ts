@@ -5,9 +5,9 @@ import type { AccessChange } from './access-change.js'
 import { type AccessScope, coversScope, formatAccessScope, sameScope } from './access-scope.js'
 import type { AccountName } from './account-name.js'
 import { type DatedChange, distrustedBy } from './distrust.js'
+import { needsScopesVersion } from './people/scopes-version.js'
 import { TeamHistory } from './people/team-history.js'
-import { needsScopesVersion } from './scopes-version.js'
-import { scopedRolesOf } from './token-scopes.js'
+import { scopedRolesOf } from './people/token-scopes.js'
 import { sameIdentity } from './trusted-identity.js'
 
 interface KnownChange extends DatedChange {

@@ -1,7 +1,7 @@
 import type { Metadata } from '@grpc/grpc-js'
 import type { ApiMethod } from '../access/method-access.js'
+import { needsScopesVersion } from '../access/people/scopes-version.js'
 import type { Visibility } from '../access/people/visibility.js'
-import { needsScopesVersion } from '../access/scopes-version.js'
 import { readAcceptedChange } from '../access/signed-change.js'
 import { CRATE_PREFIXES_CLUSTER_VERSION, isCratePrefix } from '../formats/cargo/model/crate-prefix.js'
 import { MarketplaceError } from '../model/error.js'

@@ -2,7 +2,7 @@
 
 import type { AccessChange } from '../access/access-change.js'
 import { coversMadeAt, linksOf } from '../access/people/namespace-links.js'
-import { scopedRolesOf } from '../access/token-scopes.js'
+import { scopedRolesOf } from '../access/people/token-scopes.js'
 import { undefinedOn } from '../model/error.js'
 import type { Namespace } from '../model/package-id.js'
 import { formatNamespaceScope } from '../model/prefix-scope.js'

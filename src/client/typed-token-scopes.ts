@@ -1,7 +1,7 @@
 // How people type the scopes of a token, in commands and forms: `@acme`, or `reader=@payroll` for another role than the token's.
 import { TOKEN_ROLES, type TokenRole } from '../access/access-change.js'
 import { type AccessScope, sameScope, WHOLE_REGISTRY } from '../access/access-scope.js'
-import type { ScopedRole, TokenScopes } from '../access/token-scopes.js'
+import type { ScopedRole, TokenScopes } from '../access/people/token-scopes.js'
 import { MarketplaceError } from '../model/error.js'
 import { quoted } from '../model/quoted.js'
 

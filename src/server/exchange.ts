@@ -1,3 +1,4 @@
+import { hasRestrictions } from '../access/people/namespace-links.js'
 import type { KeptBlobStore } from '../blob/kept-blob-store.js'
 import { TaskScope } from '../blob/task-scope.js'
 import type { NodeCore } from '../compose/node-core.js'
@@ -87,8 +88,8 @@ export class Exchange implements AsyncDisposable {
 
   /** If the registry is private or has a restricted scope, the exchange runs only among peers with the common key. */
   #isAllowed(): boolean {
-    const { mode, restricted = [] } = this.parts.context.state.applied.access ?? {}
-    return this.#peers?.isClosed === true || (mode !== 'private' && restricted.length === 0)
+    const { access } = this.parts.context.state.applied
+    return this.#peers?.isClosed === true || (access?.mode !== 'private' && !hasRestrictions(access))
   }
 
   async #fetch(peers: PeerExchange, digest: Digest): Promise<boolean> {

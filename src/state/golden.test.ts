@@ -42,6 +42,7 @@ import {
 import { oldAddressCommands } from '../../test/state/old-address-commands.js'
 import { fileCommands } from '../../test/state/release-file.js'
 import { retentionCommands } from '../../test/state/retention.js'
+import { scopeCommands } from '../../test/state/scope-commands.js'
 import { cacheCommands, groupCommands } from '../../test/state/upstream-cache.js'
 import { bytesToHex, hexToBytes } from '../model/codec.js'
 import type { Command } from '../model/command.js'
@@ -276,6 +277,11 @@ describe('golden files of format 1', () => {
       'old addresses',
       'old-address',
       { 'raise-version-to-5': raise(5), claim: AUDITED_COMMANDS.claim as Command, ...oldAddressCommands() },
+    ],
+    [
+      'scopes',
+      'scope',
+      { 'raise-version-to-6': raise(6), claim: AUDITED_COMMANDS.claim as Command, ...scopeCommands() },
     ],
     ['moves', 'move', { 'raise-version-to-4': raise(4), ...MOVE_COMMANDS }],
   ])(

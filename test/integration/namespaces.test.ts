@@ -1,4 +1,5 @@
 // One namespace for all formats, from outside: with the commands of the manual, and each format's own requests.
+
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
@@ -6,7 +7,10 @@ import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { SNAPSHOT_RETENTION } from '../../src/access/policy-retention.js'
+import { parsePackageId, toNamespace } from '../../src/model/package-id.js'
 import { AdminSite } from './admin-site.js'
+import { runCommand } from './command-line.js'
 import { crateOf } from './crate-fixture.js'
 import { FIXTURES, type Fixture, type Send, type Upload } from './format-fixtures.js'
 
@@ -37,14 +41,15 @@ async function publish(format: Fixture, send: Send, team: string, number = 1): P
 
 /** Creates a namespace, and links the names that it does not cover by itself, such as a Maven group. */
 async function createNamespace(name: string): Promise<void> {
-  await site.command(`namespace create ${name}`)
-  for (const format of FIXTURES.filter(({ needsLink }) => needsLink))
-    await site.command(`namespace link ${name} ${format.scope(name)} --yes`)
+  const further = FIXTURES.filter(({ needsLink }) => needsLink).map((format) => format.scope(name))
+  await site.command(`namespace create ${name} ${further.join(' ')} --yes`)
 }
 
 /** Returns the commands that a refusal advises. */
 function adviceIn(refusal: string): string[] {
-  const found = refusal.matchAll(/ggen-market ((?:token|access|policy|cluster) (?:(?!\. The)[^"\\\n])+)/g)
+  const found = refusal.matchAll(
+    /ggen-market ((?:token|access|policy|cluster|namespace) (?:(?!\. The)[^"\\\n])+)/g,
+  )
   // A body can have the text twice, for two kinds of clients.
   return [...new Set([...found].map(([, line = '']) => line.trim()))]
 }
@@ -135,6 +140,79 @@ test('a link to a namespace in use is shown first, and neither an earlier token 
   expect((await site.command(`${rule} --dry-run`)).versionCount).toBe(1)
   expect(await site.command(`${rule} --yes`)).toMatchObject({ changed: true })
   expect((await site.command('policy preview shop')).versionCount).toBe(1)
+})
+
+test('one answer at a terminal links a prefix, and extends the token and the rule that it has shown', async () => {
+  const files = FIXTURES.find(({ id }) => id === 'file') as Fixture
+  const admin = await sendWith('token create mine --role publisher')
+  const early = await service('mall-ci', '@mall')
+  await site.command('policy set file:mall/ --replaceable *')
+  for (const number of [1, 2]) await publish(files, admin, 'mall', number)
+  await site.command('policy retention @mall old --keep-last 1 --yes')
+  const answering = (answer: string) =>
+    runCommand(['namespace', 'link', 'mall', 'file:mall/'], {
+      endpoints: site.cluster.endpoints,
+      work: site.work,
+      json: false,
+      isTTY: true,
+      ask: async () => answer,
+    })
+
+  const { err } = await answering('n')
+  expect(err).toMatch(/token \w+ "mall-ci" of mall-ci, publisher/)
+  expect(err).toMatch(/retention rule old, which would now purge up to 1 version .* in file:mall\/\*/)
+  expect(err).toContain('nothing was linked')
+  expect((await answering('y')).code).toBe(0)
+  expect((await site.command('policy preview @mall')).versionCount).toBe(1)
+  await publish(files, early, 'mall', 3)
+  expect((await site.command('namespace link mall file:mall/')).earlier.prefixes).toEqual([])
+})
+
+test('after --yes, the built-in rule goes on, and the advice of the refusal extends the token', async () => {
+  const maven = FIXTURES.find(({ id }) => id === 'maven') as Fixture
+  const early = await service('late-ci', '@late')
+  await site.command('policy retention @late old --older-than 90d --yes')
+  await site.command(`namespace link late ${maven.scope('late')} --yes`)
+  const hasBuiltInRule = async () =>
+    (await site.run(`policy preview @late ${SNAPSHOT_RETENTION.rule}`)).code === 0
+  expect(await hasBuiltInRule()).toBe(true)
+  expect((await site.run('policy list', { json: false })).out).toContain(
+    `linked later: ${maven.scope('late')}`,
+  )
+
+  const [extend = ''] = adviceIn(await said(await maven.upload(early, 'late', 1)))
+  await site.command(extend.replaceAll("'", ''))
+  await publish(maven, early, 'late')
+  expect(await hasBuiltInRule()).toBe(false)
+  const chain = await site.client.access.trustChain(parsePackageId(`${maven.name('late')}@1.0.1`))
+  expect(chain?.links.at(-1)?.statement.text).toContain('extendLink')
+})
+
+test('a grant names the token that it leaves out, and its advice makes one for both scopes', async () => {
+  for (const name of ['front', 'wages']) await createNamespace(name)
+  await site.command('access restrict @wages')
+  const wages = await service('wages-ci', '@wages')
+  await service('front-ci', '@front')
+  const { err } = await site.run('access grant front-ci reader @wages', { json: false })
+  const [create = ''] = adviceIn(err)
+  const both = await sendWith(create.replaceAll("'", ''))
+  for (const format of FIXTURES) {
+    const { path } = await publish(format, wages, 'wages')
+    expect((await both(path)).status, path).toBe(200)
+    expect(await format.upload(both, 'wages', 2).then(said, String)).toContain('it publishes only in @front')
+    await publish(format, both, 'front')
+  }
+})
+
+test('a watch and the audit log of a namespace have its linked prefixes', async () => {
+  await createNamespace('seen')
+  const pypi = FIXTURES.find(({ id }) => id === 'pypi') as Fixture
+  await publish(pypi, await service('seen-ci', '@seen'), 'seen')
+  expect(JSON.stringify(await site.command('access audit --scope @seen'))).toContain(pypi.name('seen'))
+  const events = site.client.watch({ namespaces: [toNamespace('seen')], from: 'existing' })
+  const iterator = events[Symbol.asyncIterator]()
+  onTestFinished(async () => void (await iterator.return?.()))
+  expect(JSON.stringify(await iterator.next())).toContain(pypi.name('seen'))
 })
 
 test('reserving crates leaves the same names of npm to the upstream', async () => {

@@ -1,5 +1,6 @@
 // Members of a release and of this build run side by side until the cluster version rises above the release's. Until then, this build must
 // accept the same commands and write the same bytes. If a test here fails, make the change depend on the newest cluster version.
+
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { AccessChange } from '../../src/access/access-change.js'
@@ -18,8 +19,9 @@ import { MemoryKeyValueStore } from '../state/memory-key-value-store.js'
 import { newestHistory } from '../state/newest-history.js'
 import { packageChange, setTag, unpublish } from '../state/package-change.js'
 import { histories } from '../state/random-history.js'
-import { addContent } from '../state/release-file.js'
+import { addContent, addFile } from '../state/release-file.js'
 import { setCleanup, setRule } from '../state/retention.js'
+import { scopeCommands } from '../state/scope-commands.js'
 import { CLIENT_RELEASES, clusterVersionOfRelease, released } from './released-build.js'
 
 /** The cluster version of c377fdf. The tests of refusals compare with that release. */
@@ -43,6 +45,16 @@ async function written({ StateMachine }: typeof machines, entries: readonly Entr
   const machine = await StateMachine.open(store)
   await machine.land(machine.apply(entries))
   return { version: machine.clusterVersion, chainHash: bytesToHex(machine.chainHash), pairs: store.dump() }
+}
+
+function scopesInUse() {
+  const { entries } = new Log().configuration().command(raise(CLUSTER_VERSION))
+  // The claim and the token come before the link, which counts as a change of the rules.
+  const rulesIndex = entries.length + 3
+  return {
+    ...scopeCommands(),
+    outsider: addFile('pypi:shop-a-b-c-d@1.0', 'a.whl', { by: 'eve', rulesIndex }),
+  }
 }
 
 describe.each(CLIENT_RELEASES)('beside release %s', (commit) => {
@@ -74,6 +86,7 @@ describe.each(CLIENT_RELEASES)('beside release %s', (commit) => {
   test.each([
     ['changes to images', everyImageCommand],
     ['cleanup rules', cleanupCommands],
+    ['long prefixes, and publishes in a linked prefix', scopesInUse],
   ])('%s give the keys and values that the release writes', async (_, commands) => {
     const log = new Log()
       .configuration()

@@ -26,6 +26,7 @@ import {
 } from './package-change.js'
 import { fileCommands } from './release-file.js'
 import { retentionCommands } from './retention.js'
+import { scopeCommands } from './scope-commands.js'
 import { cacheCommands, groupCommands } from './upstream-cache.js'
 
 const anna = { verifiedKeys: [realKey('anna')] }
@@ -543,6 +544,8 @@ export function newestHistory(): Log {
   log.command(...Object.values(oldAddressCommands(log.stampMs)))
   log.command({ type: 'tick', requestId: requestId(0), endLeasesUntilMs: log.stampMs + 1 })
   log.command(raise(6))
+  log.stampMs += 61_000
+  log.command(...Object.values(scopeCommands(log.stampMs)))
   return log.command(...Object.values(COLLECT_COMMANDS), purge, {
     type: 'backfillTree',
     requestId: requestId(0),

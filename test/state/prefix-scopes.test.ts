@@ -47,7 +47,7 @@ function seenBy(view: StateView, name: string): StateView {
   return view.visibleTo(visibilityOf(facts, holderOf(facts, signerOf(name).keyId)))
 }
 
-test('a prefix has one normal form, ends at a hyphen, and has at most three words', () => {
+test('a prefix has one normal form, ends at a hyphen, and has at most eight words', () => {
   const normal = (text: string) => formatAccessScope(parseAccessScope(text))
   expect(['pypi:*', 'pypi:Acme_*', 'pypi:a.b--c-*', 'pypi:A.b'].map(normal)).toEqual([
     'pypi:*',
@@ -55,10 +55,11 @@ test('a prefix has one normal form, ends at a hyphen, and has at most three word
     'pypi:a-b-c-*',
     'pypi:a-b',
   ])
-  for (const text of ['pypi:acme*', 'pypi:-*', 'pypi:a-*-b', 'pypi:**', 'pypi:a-b-c-d-*'])
+  for (const text of ['pypi:acme*', 'pypi:-*', 'pypi:a-*-b', 'pypi:**', 'pypi:a-b-c-d-e-f-g-h-i-*'])
     expect(() => normal(text), text).toThrow(`prefix "${text}" is not valid`)
   expect(() => parseQuotaScope('pypi:acme')).toThrow('is not valid')
   expect(namespacesOf(parsePackageRef('pypi:a-b-c-d-e'))).toEqual([
+    'pypi:a-b-c-d-*',
     'pypi:a-b-c-*',
     'pypi:a-b-*',
     'pypi:a-*',

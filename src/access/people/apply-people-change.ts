@@ -10,11 +10,11 @@ import { type ChangeMaker, checkPlace } from '../change-maker.js'
 import { notAllowed, tooMany } from '../change-refusal.js'
 import { includesRole } from '../role.js'
 import { abilitiesOf, withAbilities } from '../token-abilities.js'
-import { scopedRolesOf } from '../token-scopes.js'
 import { changeSso } from './apply-sso-change.js'
 import { isTeam, membershipsOf } from './membership.js'
 import { linksOf, withLink, withoutLink } from './namespace-links.js'
 import type { PeopleChange, PeopleChangeOf } from './people-change.js'
+import { scopedRolesOf } from './token-scopes.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.
 

@@ -12,8 +12,8 @@ import type { JsonFields } from '../json-fields.js'
 import { ROLES, type Role } from '../role.js'
 import type { TokenAbilities } from '../token-abilities.js'
 import { readAbilities } from '../token-abilities.js'
-import { furtherArguments, readFurtherScopes, type TokenScopes } from '../token-scopes.js'
 import { readSsoSettings, type SsoSettings } from './sso-rule.js'
+import { furtherArguments, readFurtherScopes, type TokenScopes } from './token-scopes.js'
 
 /** The first cluster version with these changes, and with readers of a part of the registry. */
 export const PEOPLE_CLUSTER_VERSION = 4

@@ -5,8 +5,8 @@ import { isPrefixScope, keyStartOf, namespacesOf, normalPattern } from '../../mo
 import { type AccessScope, formatAccessScope } from '../access-scope.js'
 import type { AccessContext } from '../access-store.js'
 import { isHiddenFrom, isRestricted, type KeyHolder } from '../authority.js'
-import { scopedRolesOf } from '../token-scopes.js'
 import { allRestricted, type LinkSettings } from './namespace-links.js'
+import { scopedRolesOf } from './token-scopes.js'
 
 /** Which packages exist for a caller. Restricted scopes without a role look absent. */
 export class Visibility {

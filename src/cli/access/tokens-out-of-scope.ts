@@ -1,7 +1,7 @@
 import type { AccessScope } from '../../access/access-scope.js'
 import { displayScope } from '../../access/display-name.js'
+import { scopedRolesOf } from '../../access/people/token-scopes.js'
 import { includesRole, type Role } from '../../access/role.js'
-import { scopedRolesOf } from '../../access/token-scopes.js'
 import type { ShownAccount, ShownToken } from '../../client/calls/access-answers.js'
 import { formatTokenScopes, isOutOfScope } from '../../client/calls/token-rights.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'

@@ -1,6 +1,6 @@
 import { type AccessChange, accessArguments } from '../../access/access-change.js'
+import { needsScopesVersion } from '../../access/people/scopes-version.js'
 import { PULL_RULE_ARGUMENTS } from '../../access/pull-rules.js'
-import { needsScopesVersion } from '../../access/scopes-version.js'
 import { TOKEN_ABILITIES } from '../../access/token-abilities.js'
 import { CLUSTER_VERSION } from '../../model/command.js'
 import { INVENTORY_CLUSTER_VERSION } from '../../model/distribution.js'

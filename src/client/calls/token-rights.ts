@@ -4,8 +4,8 @@ import { displayScope } from '../../access/display-name.js'
 import type { AccessMode } from '../../access/mode.js'
 import { isInScope, scopesOverlap } from '../../access/name-scopes.js'
 import { coversMadeAt, type LinkSettings, linkBetween } from '../../access/people/namespace-links.js'
+import { type ScopedRole, scopedRolesOf, type TokenScopes } from '../../access/people/token-scopes.js'
 import { includesRole, type Role } from '../../access/role.js'
-import { type ScopedRole, scopedRolesOf, type TokenScopes } from '../../access/token-scopes.js'
 import type { ShownAccountKey, ShownRole } from './access-answers.js'
 
 type Token = TokenScopes<string>

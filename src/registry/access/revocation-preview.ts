@@ -1,7 +1,7 @@
 import type { AccessScope } from '../../access/access-scope.js'
 import type { AccountKey, GrantedRole } from '../../access/access-store.js'
 import { distrustedBy } from '../../access/distrust.js'
-import { scopedRolesOf } from '../../access/token-scopes.js'
+import { scopedRolesOf } from '../../access/people/token-scopes.js'
 import { formatImage } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import type { KeyId } from '../../model/metadata.js'

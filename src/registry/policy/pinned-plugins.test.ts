@@ -9,6 +9,7 @@ import {
 } from '../../../test/registry/signed-package.js'
 import { openTestRegistry, type TestRegistry } from '../../../test/registry/test-registry.js'
 import { access, changes } from '../../../test/state/access.js'
+import { people } from '../../../test/state/people.js'
 import type { PinnedPlugin } from '../../access/plugin-change.js'
 import { parsePackageId, parsePackageRef } from '../../model/package-id.js'
 import { resolveDependencies } from '../package/resolve-dependencies.js'
@@ -101,6 +102,15 @@ test('a plugin for some namespaces hears of no others', async () => {
   await registered('other/web@1.0.0')
   for (const id of ['acme/web@1.0.0', 'web@1.0.0'])
     await expect(registered(id)).rejects.toMatchObject({ reason: 'PUBLISH_REFUSED' })
+})
+
+test('a plugin for a namespace hears of a prefix while that is linked', async () => {
+  await pin('repeat', { namespaces: ['acme'] })
+  await registered('crates/acme-web@1.0.0')
+  await change(people.linkPrefix('acme', 'cargo:acme-*'))
+  await expect(registered('crates/acme-web@1.0.1')).rejects.toMatchObject({ reason: 'PUBLISH_REFUSED' })
+  await change(people.unlinkPrefix('acme', 'cargo:acme-*'))
+  await registered('crates/acme-web@1.0.1')
 })
 
 test('the package file of a plugin stays until the plugin is removed', async () => {

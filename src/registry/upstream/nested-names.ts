@@ -1,5 +1,6 @@
 // Some tools find the package that has a path by asking for each beginning of that path. Those probes must reveal no private name, and an
 // outage must not make them fail.
+import { allRestricted } from '../../access/people/namespace-links.js'
 import { FORMATS } from '../../model/format.js'
 import { withClosedGroup } from '../../model/name-prefix.js'
 import { packageKey } from '../../model/package-id.js'
@@ -21,7 +22,9 @@ export async function hasPrivateNamesBelow(view: StateView, { protocol, name }: 
   const { qualifiedName, canonicalName } = FORMATS[protocol]
   const qualified = qualifiedName(canonicalName(name))
   const start = withClosedGroup(qualified)
-  const { restricted = [], links = [] } = view.accessFacts().book.settings ?? {}
+  const { settings } = view.accessFacts().book
+  const restricted = allRestricted(settings) ?? []
+  const links = settings?.links ?? []
   const patterns = [...view.upstreams.settings.reserved, ...restricted, ...links.map(({ prefix }) => prefix)]
   if (patterns.some((each) => each.startsWith(start))) return true
   const packages = await view.unfiltered.listPackages({ namespace: `${start}*`, limit: 2 })

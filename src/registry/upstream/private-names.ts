@@ -1,5 +1,6 @@
 // The one check that comes before every request to an upstream, in every format.
-import { allRestricted, type LinkSettings, namespacesWithLink } from '../../access/people/namespace-links.js'
+import { scopesOf } from '../../access/name-scopes.js'
+import { allRestricted, type LinkSettings } from '../../access/people/namespace-links.js'
 import type { NamePattern } from '../../access/upstream/upstream.js'
 import { isReserved, upstreamFor } from '../../access/upstream/upstream-names.js'
 import { unlessRefused } from '../../model/error.js'
@@ -57,11 +58,12 @@ function whyPrivate(
   of: UpstreamNamed,
   reserved: readonly NamePattern[],
 ): PrivateName['why'] | undefined {
-  const { restricted, linked } = privateScopesOf(view.accessFacts().book.settings)
+  const { settings } = view.accessFacts().book
+  const { restricted, linked } = privateScopesOf(settings)
   const folded = { ...of, name: of.name.toLowerCase() }
   const isIn = (scopes: ReadonlySet<string | undefined>) =>
     scopes.size > 0 &&
-    namespacesWithLink(undefined, scopeOfUpstreamName(folded)).some((each) => scopes.has(each?.toLowerCase()))
+    scopesOf(settings, scopeOfUpstreamName(folded)).some((each) => scopes.has(each?.toLowerCase()))
   if (view.upstreams.isRestricted(of)) return 'restricted'
   if (isReserved(reserved, of)) return 'reserved'
   if (isIn(restricted)) return 'restricted'

@@ -2,9 +2,9 @@ import { formatAccessScope, parseAccessScope } from '../../access/access-scope.j
 import type { AccessSettings, Account, AccountKey } from '../../access/access-store.js'
 import type { AccountName } from '../../access/account-name.js'
 import type { NamespaceLink } from '../../access/people/namespace-links.js'
+import type { ScopedRole } from '../../access/people/token-scopes.js'
 import { ROLES, type Role } from '../../access/role.js'
 import { abilitiesOf, TOKEN_ABILITIES, withAbilities } from '../../access/token-abilities.js'
-import type { ScopedRole } from '../../access/token-scopes.js'
 import type { Decoder, Encoder } from '../../model/codec.js'
 import type { Namespace } from '../../model/package-id.js'
 

@@ -1,5 +1,6 @@
 import type { AccessContext } from '../../access/access-store.js'
-import { linksOf, namespacesWithLink } from '../../access/people/namespace-links.js'
+import { scopesOf } from '../../access/name-scopes.js'
+import { linksOf } from '../../access/people/namespace-links.js'
 import type { Upstream } from '../../access/upstream/upstream.js'
 import { isReserved, patternFor, upstreamFor } from '../../access/upstream/upstream-names.js'
 import { MarketplaceError } from '../../model/error.js'
@@ -56,7 +57,7 @@ function isLinked(
   ref: PackageRef,
 ): boolean {
   if (storedAtVersion < LINKS_RESERVE_CLUSTER_VERSION) return false
-  return namespacesWithLink(book.settings, ref).some((scope) => linksOf(book.settings, scope).length > 0)
+  return scopesOf(book.settings, ref).some((scope) => linksOf(book.settings, scope).length > 0)
 }
 
 /** An upstream of paths has the top folder of its name to itself, whatever is reserved. */

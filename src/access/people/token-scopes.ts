@@ -1,9 +1,9 @@
 // The errors of this file are stored with their requests and hashed, so released texts never change.
-import { MarketplaceError } from '../model/error.js'
-import { LIMITS } from '../model/limit.js'
-import type { SignedArguments, TokenRole } from './access-change.js'
-import { type AccessScope, formatAccessScope, parseAccessScope, sameScope } from './access-scope.js'
-import type { JsonFields } from './json-fields.js'
+import { MarketplaceError } from '../../model/error.js'
+import { LIMITS } from '../../model/limit.js'
+import type { SignedArguments, TokenRole } from '../access-change.js'
+import { type AccessScope, formatAccessScope, parseAccessScope, sameScope } from '../access-scope.js'
+import type { JsonFields } from '../json-fields.js'
 
 /** The most that a token can do in one scope. Answers of a node have the scope as a text. */
 export interface ScopedRole<Scope = AccessScope> {

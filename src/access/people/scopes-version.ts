@@ -1,5 +1,5 @@
-import { isLongPrefix } from '../model/prefix-scope.js'
-import { type AccessChange, accessArguments } from './access-change.js'
+import { isLongPrefix } from '../../model/prefix-scope.js'
+import { type AccessChange, accessArguments } from '../access-change.js'
 import { FURTHER_ARGUMENTS } from './token-scopes.js'
 
 /** The signed arguments that can name a prefix. */
