@@ -36,7 +36,15 @@ export const SUITES = {
     about: 'data, clients and gateways of the releases',
     files: [
       ...inFolder('test/integration', ['image-trust', 'takedown-reach', 'upstream']),
-      ...inFolder('test/released', ['client', 'cluster-version', 'data', 'gateway', 'people', 'version']),
+      ...inFolder('test/released', [
+        'client',
+        'cluster-version',
+        'data',
+        'gateway',
+        'people',
+        'scopes',
+        'version',
+      ]),
     ],
   },
   formats: {

@@ -51,6 +51,7 @@ const ROWS: Record<string, { code: readonly string[]; types?: readonly string[] 
       'oidc',
       'search/query-text',
       'search/highlight',
+      'search/namespace-filter',
       'webhooks/webhook-message',
     ],
     types: ['node', 'blob', 'search', 'transparency', 'plugin'],

@@ -3,7 +3,6 @@ import { type PackageKey, packageKey } from '../model/package-id.js'
 import { quietly } from '../model/quietly.js'
 import type { FacetValue } from '../model/search-facet.js'
 import { IMAGE_MARK } from './index-namespaces.js'
-import type { FacetQuery, SearchFilter } from './search-index.js'
 
 // The index knows only packages. So `acme/oci:web` is `;acme/web` there: no word finds the mark, and one prefix hides all images.
 
@@ -22,23 +21,6 @@ export function imageStoredKey(key: string): PackageKey | undefined {
 
 export function imageNamespace(namespace: string): string {
   return IMAGE_MARK + namespace.replaceAll('_', '~')
-}
-
-/** Lets the namespaces in a query stand for their images too. */
-export function withImageNamespaces<Query extends Pick<FacetQuery, 'filter' | 'conditions'>>(
-  query: Query,
-): Query {
-  const widened = (filter: SearchFilter | undefined) => {
-    const own = filter?.namespaces
-    if (own === undefined) return filter
-    return { ...filter, namespaces: [...own, ...own.map(imageNamespace)] }
-  }
-  const { required, excluded } = query.conditions ?? {}
-  const conditions = query.conditions && {
-    required: { ...required, facets: widened(required?.facets) },
-    excluded: { ...excluded, facets: widened(excluded?.facets) },
-  }
-  return { ...query, filter: widened(query.filter), conditions }
 }
 
 /** Counts the images of each namespace together with its packages. */

@@ -23,7 +23,19 @@ export function valuesOf(document: SearchDocument, facet: SearchFacet): readonly
 
 /** Whether a document matches every list of the filter. */
 export function passes(document: SearchDocument, filter: SearchFilter): boolean {
-  return SEARCH_FACETS.every((facet) => any(filter[facet], valuesOf(document, facet)))
+  return SEARCH_FACETS.every((facet) => {
+    if (any(filter[facet], valuesOf(document, facet))) return true
+    return facet === 'namespaces' && filter.namespaces?.some((value) => isInPrefixes(document, value))
+  })
+}
+
+function isInPrefixes({ key }: SearchDocument, value: string): boolean {
+  if (!value.endsWith('*')) return false
+  const folded = key.toLowerCase().replaceAll('_', '-')
+  return value.split('\n').some((line) => {
+    const [isInOuter, ...inner] = line.split(' ').map((prefix) => folded.startsWith(prefix.slice(0, -1)))
+    return isInOuter && !inner.includes(true)
+  })
 }
 
 function any(wanted: readonly string[] | undefined, held: readonly string[]): boolean {

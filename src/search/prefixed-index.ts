@@ -10,16 +10,11 @@ import type { PackageKey } from '../model/package-id.js'
 import { isPrefixScope, keyStartOf, namespacesOf } from '../model/prefix-scope.js'
 import { quietly } from '../model/quietly.js'
 import { typedName } from '../model/typed-name.js'
-import {
-  imageIndexKey,
-  imageNamespace,
-  imageStoredKey,
-  withImageNamespaces,
-  withImagesCounted,
-} from './image-keys.js'
+import { imageIndexKey, imageNamespace, imageStoredKey, withImagesCounted } from './image-keys.js'
 import { countWithFormats, withFormatMarks } from './index-formats.js'
 import { IMAGE_MARK, INDEX_NAMESPACES } from './index-namespaces.js'
 import { nameOf } from './memory-texts.js'
+import { withNamespaces } from './namespace-filter.js'
 import type {
   FacetQuery,
   HiddenPackages,
@@ -76,6 +71,12 @@ function foldedScope(scope: string): string {
   return prefixOf(scope) === undefined ? key : key.toLowerCase().replaceAll('_', '-')
 }
 
+/** Returns what a value in a filter for namespaces is in the index. A namespace also stands for its images. */
+function indexNamespaces(value: string, { images }: HidingQuery): string[] {
+  if (value.endsWith('*')) return [value.replace(/\S+/g, foldedScope)]
+  return images ? [value, imageNamespace(value)] : [value]
+}
+
 /** Whether a stored key may be shown. The index cannot tell an exception from a hidden name that differs only in case. */
 function isVisible(key: PackageKey, { hidden = NOTHING }: HidingQuery): boolean {
   if (!fileFormatOf(key)?.keepsCase) return true
@@ -95,7 +96,11 @@ function visibleHits<Hit extends Pick<SearchHit, 'key'>>(hits: readonly Hit[], q
 function inIndex(hidden: HiddenPackages) {
   const known = HIDDEN.get(hidden)
   if (known !== undefined) return known
-  const [namespaces, exceptions] = [hidden.namespaces.map(foldedScope), hidden.exceptions.map(foldedScope)]
+  const exceptions = hidden.exceptions.map(foldedScope)
+  // The index lets a prefix be an exception only from a shorter prefix. So a namespace that has such exceptions is hidden as a prefix.
+  const hasPrefixes = (namespace: string) =>
+    exceptions.some((each) => each.endsWith('*') && each.startsWith(`${namespace}/`))
+  const namespaces = hidden.namespaces.map((each) => (hasPrefixes(each) ? `${each}/*` : foldedScope(each)))
   const ofImages = hidden.namespaces.filter((each) => !isPrefixScope(each)).map(imageNamespace)
   const both = {
     withImages: { namespaces: [...namespaces, ...ofImages], exceptions },
@@ -145,7 +150,8 @@ export function withPrefixedNames(index: SearchIndex): SearchIndex {
   const searching = async <Query extends Omit<FacetQuery, 'facets' | 'limit'>>(
     query: Query,
   ): Promise<Query> => {
-    const asked = await hiding(withFormatMarks(query.images ? withImageNamespaces(query) : query))
+    const widened = withNamespaces(query, (all) => all.flatMap((each) => indexNamespaces(each, query)))
+    const asked = await hiding(withFormatMarks(widened))
     const image = query.images ? await meantImage(query.text, query) : undefined
     return { ...asked, text: image ?? (await meant(query.text, query)) }
   }

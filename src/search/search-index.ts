@@ -45,6 +45,9 @@ export type SearchChange =
 /**
  * A package matches if it has at least one value of each list. An absent or empty list filters nothing. Upper and lower case
  * are equal. Only `withPrefixedNames` takes `formats`, here and as a facet.
+ *
+ * A value of `namespaces` that ends with a star stands for the prefixes that are linked to those namespaces, one in each line. After spaces,
+ * a line can name longer prefixes to leave out: `acme-* acme-labs-*`.
  */
 export type SearchFilter = { readonly [Facet in SearchFacet]?: readonly string[] | undefined }
 
@@ -222,8 +225,8 @@ export const SEARCH_LIMITS = {
   /** Longer text is cut to this size. */
   queryBytesMax: LIMITS.searchTextBytesMax,
   queryWordsMax: 32,
-  /** Maximum number of values in one list of a filter. `withPrefixedNames` adds formats and the namespaces of images to those of a caller. */
-  filterValuesMax: 2 * LIMITS.searchFilterValuesMax,
+  /** Maximum number of values in one list of a filter. `withPrefixedNames` adds formats and the namespaces of images to those of a caller, and one more value has their prefixes. */
+  filterValuesMax: 2 * LIMITS.searchFilterValuesMax + 1,
 } as const
 
 /**

@@ -169,6 +169,15 @@ export function searchIndexConformance(name: string, open: () => Promise<SearchI
       expect(hits.map(({ key }) => key).sort()).toEqual(['a', 'a-c', 'a-web-b', 'a-web-x-c', 'ab'])
     })
 
+    test('a filter for namespaces takes prefixes, without the longer ones that follow each', async () => {
+      await hold(
+        ...['a', 'a-b', 'A_c', 'a-web-b', 'a-web-x-b', 'acme/z', 'other/z'].map((key) => upsert(key)),
+      )
+      const filter = { namespaces: ['acme', 'a-* a-web-*\na-web-x-*'] }
+      const { hits } = await index.search({ text: '', limit: 9, filter })
+      expect(hits.map(({ key }) => key).sort()).toEqual(['A_c', 'a-b', 'a-web-x-b', 'acme/z'])
+    })
+
     describe('matching', () => {
       test('a package is found by its name, a part of it, its joined form, and words of its topics and description', async () => {
         await hold(
@@ -787,7 +796,7 @@ export function searchIndexConformance(name: string, open: () => Promise<SearchI
       test('a limit outside 1 to 1,000 and a filter of too many values are refused', async () => {
         for (const limit of [0, 1_001])
           expect(await reasonOf(index.facets({ text: '', facets: [], limit }))).toBe('INVALID_ARGUMENT')
-        const filter = { keywords: Array.from({ length: 129 }, (_, i) => `${i}`) }
+        const filter = { keywords: Array.from({ length: 130 }, (_, i) => `${i}`) }
         const refused = index.facets({ text: '', facets: [], limit: 1, filter })
         expect(await reasonOf(refused)).toBe('INVALID_ARGUMENT')
       })

@@ -82,6 +82,7 @@ test('one token, webhook, restriction and quota cover every format', async () =>
 
   const found = async (send: Send) => (await (await send('/api/v1/search?q=acme')).json()).total
   await expect.poll(() => found(outsider), PATIENTLY).toBe(FIXTURES.length)
+  expect((await (await outsider('/api/v1/search?q=namespace:acme')).json()).total).toBe(FIXTURES.length)
   await site.command('access restrict @acme')
   for (const { path } of uploads)
     expect([(await member(path)).status, (await outsider(path)).status], path).toEqual([200, 404])
@@ -213,6 +214,15 @@ test('a watch and the audit log of a namespace have its linked prefixes', async 
   const iterator = events[Symbol.asyncIterator]()
   onTestFinished(async () => void (await iterator.return?.()))
   expect(JSON.stringify(await iterator.next())).toContain(pypi.name('seen'))
+})
+
+test('a role for a prefix finds its crates while all crates are restricted', async () => {
+  const send = await service('rust-ci', 'cargo:rusty-*')
+  await publish(FIXTURES.find(({ id }) => id === 'cargo') as Fixture, send, 'rusty')
+  await site.command('access restrict cargo:*')
+  onTestFinished(() => site.command('access unrestrict cargo:*'))
+  const found = async () => (await (await send('/api/v1/search?q=format:cargo')).json()).total
+  await expect.poll(found, PATIENTLY).toBe(1)
 })
 
 test('reserving crates leaves the same names of npm to the upstream', async () => {

@@ -7,13 +7,14 @@ use crate::pattern::{Pattern, term};
 use crate::schema::Fields;
 
 /// Same as `SEARCH_LIMITS.filterValuesMax` in src/search/search-index.ts.
-const FILTER_VALUES_MAX: usize = 128;
+const FILTER_VALUES_MAX: usize = 129;
 
 /// Each list is any-of, the lists are all-of; an empty list filters nothing.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct Filter {
     pub kinds: Vec<String>,
+    /// A value that ends with a star is a list of prefixes: see `SearchFilter` in src/search/search-index.ts.
     pub namespaces: Vec<String>,
     pub keywords: Vec<String>,
     pub categories: Vec<String>,
@@ -41,7 +42,6 @@ impl Filter {
     pub fn queries(&self, fields: &Fields) -> Vec<Pattern> {
         let lists = [
             (fields.kind, &self.kinds),
-            (fields.namespace, &self.namespaces),
             (fields.keyword, &self.keywords),
             (fields.category, &self.categories),
             (fields.author, &self.authors),
@@ -49,8 +49,27 @@ impl Filter {
             (fields.language, &self.languages),
             (fields.capability, &self.capabilities),
         ];
-        lists.into_iter().filter_map(|(field, values)| any_of(field, values, |value| value.to_lowercase())).collect()
+        let mut queries: Vec<Pattern> =
+            lists.into_iter().filter_map(|(field, values)| any_of(field, values, str::to_lowercase)).collect();
+        if !self.namespaces.is_empty() {
+            queries.push(Pattern::Any(self.namespaces.iter().map(|value| in_namespace(fields, value)).collect()));
+        }
+        queries
     }
+}
+
+/// Packages in a namespace, or in one of a list of prefixes.
+fn in_namespace(fields: &Fields, value: &str) -> Pattern {
+    if !value.ends_with('*') {
+        return term(fields.namespace, &value.to_lowercase());
+    }
+    let lines = value.lines().filter_map(|line| {
+        let mut prefixes =
+            line.split(' ').map(|each| Pattern::Prefix(fields.exact_key, each.trim_end_matches('*').to_owned()));
+        let outer = prefixes.next()?;
+        Some(outer.without(prefixes.collect()))
+    });
+    Pattern::Any(lines.collect())
 }
 
 pub fn check_values<const LISTS: usize>(lists: [&Vec<String>; LISTS]) -> Result<(), SearchError> {

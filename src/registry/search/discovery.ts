@@ -24,6 +24,7 @@ import { summarizePackage } from '../package/listing.js'
 import { findVersion } from '../package/lookup.js'
 import { findMisspelledName } from '../package/misspelled-name.js'
 import { openView } from '../read-view.js'
+import { withLinkedPrefixes } from './linked-prefixes.js'
 import { catchUp, type FoundPackage } from './search.js'
 import { searchDocument } from './search-document.js'
 import { checkSearch, findsImages, readCheckedText, readSearchText } from './search-request.js'
@@ -125,9 +126,14 @@ export async function facets(
   const hidden = await catchUp(context, demand, options)
   const { words: text, conditions } = readCheckedText(demand.text)
   const { filter } = demand
+  const filters = withLinkedPrefixes(
+    { filter, conditions },
+    context.state.applied.access,
+    options.caller?.visibility,
+  )
   const images = findsImages(demand)
   const { appliedIndex, ...counted } = await findMisspelledName(text, (words) =>
-    context.search.facets({ text: words, filter, conditions, facets: wanted, limit, hidden, images }),
+    context.search.facets({ text: words, ...filters, facets: wanted, limit, hidden, images }),
   )
   return { index: appliedIndex, facets: counted.facets, total: counted.total, relaxed: counted.relaxed }
 }

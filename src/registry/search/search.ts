@@ -22,6 +22,7 @@ import { findMisspelledName } from '../package/misspelled-name.js'
 import { type PlaceCodec, requestedPage } from '../page.js'
 import { type ListingQuery, PageBudget, type PageDemand } from '../page-token.js'
 import { checkHistory, checkIndex, openView } from '../read-view.js'
+import { withLinkedPrefixes } from './linked-prefixes.js'
 import { checkSearch, findsImages, readCheckedText } from './search-request.js'
 
 export interface SearchDemand extends ReadDemand {
@@ -62,11 +63,12 @@ export async function search(
   const { words: text, conditions } = query
   const { filter, explain } = demand
   const images = findsImages(demand)
+  const { access: settings } = context.state.applied
+  const filters = withLinkedPrefixes({ filter, conditions }, settings, options.caller?.visibility)
   const found = await findMisspelledName(text, (words) =>
-    context.search.search({ text: words, filter, conditions, limit: size, after, explain, hidden, images }),
+    context.search.search({ text: words, ...filters, limit: size, after, explain, hidden, images }),
   )
   const read = found.read === undefined ? undefined : withQualifiers(found.read, query)
-  const { access: settings } = context.state.applied
   // Everybody sees popular searches. So a text counts only if an open package has its words.
   const isOpen =
     !hasRestrictions(settings) ||

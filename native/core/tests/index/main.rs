@@ -196,7 +196,7 @@ fn packages_are_found_by_capability_in_any_case() {
     assert_eq!(with(&["JSON-schema"]), ["one"]);
     assert_eq!(with(&["json"]), Vec::<String>::new(), "a whole capability only");
     assert_eq!(with(&["openapi", "json-schema"]), ["one", "two"]);
-    let many: Vec<String> = (0..129).map(|number| number.to_string()).collect();
+    let many: Vec<String> = (0..130).map(|number| number.to_string()).collect();
     let query = Query { filter: Filter { capabilities: many, ..Filter::default() }, limit: 10, ..Query::default() };
     assert_eq!(ask(|reply| index.search(query, reply)).expect_err("too many").code, Code::Invalid);
 }
