@@ -8,6 +8,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test,
 import { UPSTREAM_LIMITS } from '../../src/upstream/upstream-client.js'
 import { DOCUMENT_LIMITS } from '../../src/upstream/upstream-documents.js'
 import { AdminSite } from './admin-site.js'
+import { runCommand } from './command-line.js'
 import { zipOf } from './wheel-fixture.js'
 import { moduleZipOf } from './zip-fixtures.js'
 
@@ -27,11 +28,11 @@ afterAll(async () => {
 })
 
 const get = (path: string) => site.said(`/go/${path}`)
-const put = (path: string, version: string, zip = moduleZipOf(path, version)) =>
+const put = (path: string, version: string, zip = moduleZipOf(path, version), as = token) =>
   site.said(`/go/${path}/@v/${version}.zip`, {
     method: 'PUT',
     body: zip as BodyInit,
-    headers: { authorization: `Bearer ${token}` },
+    headers: { authorization: `Bearer ${as}` },
   })
 
 describe('hosted', () => {
@@ -93,6 +94,81 @@ describe('hosted', () => {
     expect(await get('own.example/!folder/@v/list')).toBe('200 v0.1.0\n')
     for (const line of ['publish --version v1.0.0', 'info x --version'])
       expect((await site.run(line)).code, line).toBe(2)
+  })
+})
+
+describe('modules inside each other', () => {
+  const publisher = async (name: string, scope: string): Promise<string> =>
+    (await site.command(`token create ${name} --service --role publisher --scope ${scope}`)).token
+  const putWith = (path: string, version: string, file: string, as = token) =>
+    put(path, version, moduleZipOf(path, version, { [file]: 'package x' }), as)
+
+  test('one team nests its modules in any order, and a role for an inner path is enough', async () => {
+    const team = await publisher('nesting', 'go:nest.example/*')
+    expect([
+      await putWith('nest.example/web/tools', 'v1.0.0', 'x.go', team),
+      await putWith('nest.example/web', 'v1.0.0', 'tools/x.go', team),
+      await putWith('nest.example/web/v2', 'v2.0.0', 'x.go', team),
+      await putWith(
+        'nest.example/web/v3',
+        'v3.0.0',
+        'x.go',
+        await publisher('third', 'go:nest.example/web/v3'),
+      ),
+    ]).toEqual(Array(4).fill('201 '))
+  })
+
+  test('no version has a package in a module, or a linked or restricted prefix, of another team', async () => {
+    const top = await publisher('top', 'go:top.example')
+    expect(await putWith('top.example', 'v1.0.0', 'x.go', top)).toBe('201 ')
+    await put('top.example/hosted', 'v1.0.0')
+    await put('top.example/secret/merger', 'v1.0.0')
+    await site.command('namespace link shop go:top.example/linked/* --yes')
+    await site.command('access restrict go:top.example/secret/*')
+    for (const folder of ['hosted', 'hosted/inner', 'linked/web'])
+      expect(await putWith('top.example', 'v1.1.0', `${folder}/x.go`, top)).toMatch(
+        /^409 .*top.example\/(hosted|linked)/,
+      )
+    const hidden = await putWith('top.example', 'v1.1.0', 'secret/merger/x.go', top)
+    expect(hidden).toMatch(/^409 (?!.*(secret|merger))/)
+    expect(await putWith('top.example', 'v1.1.0', 'secret/absent/x.go', top)).toBe(hidden)
+    expect(await putWith('top.example', 'v1.1.0', 'hosted/README.md', top)).toBe('201 ')
+    expect(await putWith('top.example', 'v1.2.0', 'hosted2/x.go', top)).toBe('201 ')
+  })
+
+  test('in an open registry, a path inside the module of another owner is not free', async () => {
+    await site.command('access mode open')
+    onTestFinished(() => site.command('access mode private'))
+    const publishAs = async (owner: string, path: string, version: string) => {
+      const options = { endpoints: site.cluster.endpoints, work: join(site.work, owner) }
+      await runCommand(['keys', 'generate'], options)
+      writeFileSync(join(options.work, 'module.zip'), moduleZipOf(path, version))
+      return (await runCommand(['publish', 'module.zip'], options)).json.error?.reason
+    }
+    expect(await publishAs('first', 'open.example/web', 'v1.0.0')).toBeUndefined()
+    expect(await publishAs('second', 'open.example/web/auth', 'v1.0.0')).toBe('NAME_TAKEN')
+    expect(await publishAs('second', 'open.example/web/v2', 'v2.0.0')).toBe('NAME_TAKEN')
+    expect(await publishAs('first', 'open.example/web/v2', 'v2.0.0')).toBeUndefined()
+  })
+
+  test('a module takes no path of an upstream, from above or from below', async () => {
+    const server = createServer((_, response) => response.end('v1.0.0\n'))
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+    await site.command(
+      `upstream add partner ${url} --format go --private-network --packages hub.example/partner/*,hub.example/kit-*,one.example/lib`,
+    )
+    onTestFinished(async () => {
+      await site.command('upstream remove partner')
+      server.close().closeAllConnections()
+    })
+    for (const file of ['partner/x.go', 'partner/lib/x.go', 'kit-a/x.go'])
+      expect(await putWith('hub.example', 'v1.0.0', file)).toMatch(/^409 .*the upstream partner/)
+    expect(await put('one.example/lib/auth', 'v1.0.0')).toMatch(/^409 .*the upstream partner/)
+    expect(await put('hub.example', 'v1.0.0')).toBe('201 ')
+    expect(await get('hub.example/partner/lib/@v/list')).toBe('200 v1.0.0\n')
+    await site.command('upstream reserve go:one.example/lib/auth')
+    expect(await put('one.example/lib/auth', 'v1.0.0')).toBe('201 ')
   })
 })
 

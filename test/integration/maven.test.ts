@@ -44,6 +44,23 @@ const textsOf = async (path: string, name: string) =>
     ([, text]) => text,
   )
 
+const descriptorOf = (prefix: string, more = '') =>
+  zipOf([['META-INF/maven/plugin.xml', `<plugin>${more}<goalPrefix>${prefix}</goalPrefix></plugin>`]])
+
+/** Deploys a plugin, and returns the answer to its jar. */
+async function putPlugin(id: string, prefix: string, as = token): Promise<string> {
+  const headers = { authorization: `Bearer ${as}` }
+  await get(pathOf(id, '.pom'), {
+    method: 'PUT',
+    body: pomOf(id, '<packaging>maven-plugin</packaging>'),
+    headers,
+  })
+  return get(pathOf(id, '.jar'), { method: 'PUT', body: descriptorOf(prefix) as BodyInit, headers })
+}
+
+const tokenFor = async (artifact: string): Promise<string> =>
+  (await site.command(`token create one --role publisher --scope maven:${artifact}`)).token
+
 const listing = (...versions: string[]) =>
   `<metadata><versioning><versions>${versions.map((each) => `<version>${each}</version>`).join('')}</versions></versioning></metadata>`
 
@@ -207,6 +224,54 @@ describe('hosted', () => {
     expect(await get('.meta/prefixes.txt')).toMatch(/^404/)
   })
 
+  test('a token for one artifact cannot take the prefix of another plugin, not even with a later version', async () => {
+    const app = await tokenFor('com.taken:app')
+    expect(await putPlugin('com.taken:app:1', 'app', app)).toBe('201 ')
+    await putPlugin('com.taken:shipper:1', 'ship')
+    expect(await putPlugin('com.taken:app:2', 'ship', app)).toMatch(
+      /^409 .*another plugin of com.taken has the prefix/,
+    )
+    expect(await textsOf('com/taken', 'prefix')).toEqual(['app', 'ship'])
+    // A jar with all its dependencies can have the descriptor of one of them.
+    const body = descriptorOf('ship', '<artifactId>shipper</artifactId>') as BodyInit
+    const headers = { authorization: `Bearer ${app}` }
+    expect(await get(pathOf('com.taken:app:2', '.jar'), { method: 'PUT', body, headers })).toBe('201 ')
+    expect(await textsOf('com/taken', 'artifactId')).toEqual(['shipper'])
+  })
+
+  test('a prefix leads to the plugin that had it first, until that is yanked', async () => {
+    await putPlugin('com.twice:app:1', 'app')
+    for (const id of ['shipper:1', 'app:2', 'shipper:2']) await putPlugin(`com.twice:${id}`, 'ship')
+    expect(await textsOf('com/twice', 'artifactId')).toEqual(['shipper'])
+    await site.command('yank maven:com.twice:shipper@1')
+    expect(await textsOf('com/twice', 'artifactId')).toEqual(['shipper'])
+    await site.command('yank maven:com.twice:shipper@2')
+    expect(await textsOf('com/twice', 'artifactId')).toEqual(['app'])
+  })
+
+  test.each([
+    ['1', '1/other-1.pom'],
+    ['2', '2/Two_poms-2.pom'],
+    ['3', '3/two_poms-3-extra-3.pom'],
+    ['4', '4/two-4.pom'],
+    ['5-SNAPSHOT', '5-SNAPSHOT/other-5-20260101.120000-1.pom'],
+    ['6-SNAPSHOT', '6-SNAPSHOT/other-6-SNAPSHOT.pom'],
+  ])('a POM that no build reads does not describe version %s: %s', async (version, path) => {
+    const pom = pomOf(`com.acme:two_poms:${version}`, MIT)
+    expect(await put(`com/acme/two_poms/${path}`, pom)).toMatch(/^400 .*is not the POM that builds read/)
+  })
+
+  test('a POM with a classifier frees no jar from a rule, and both POMs of an sbt plugin must pass it', async () => {
+    await site.command('policy set maven:com.second.* --licenses MIT')
+    const id = 'com.second:kit_2.12_1.0:1'
+    await putJar(id)
+    expect(await put(pathOf(id, '-build.pom'), pomOf(id, MIT))).toBe('201 ')
+    expect(await get(pathOf(id, '.jar'))).toMatch(/^404/)
+    expect(await put('com/second/kit_2.12_1.0/1/kit-1.pom', pomOf('com.second:kit:1', MIT))).toBe('201 ')
+    expect(await putPom(id)).toMatch(/^40\d .*it has no license/)
+    expect(await putPom(id, MIT)).toBe('201 ')
+  })
+
   test('an outsider learns nothing of a restricted group', async () => {
     await putJar(
       'com.secret:wombat:1',
@@ -273,7 +338,7 @@ describe('hosted', () => {
 
 describe('cached', () => {
   /** Adds an upstream for the names that begin with `up.`, until the test ends. A file whose path has `young` is from now. */
-  async function upstream(name: string, files: Record<string, string>) {
+  async function upstream(name: string, files: Record<string, string>, packages = 'up.*') {
     const state = { asked: [] as string[], status: 0 }
     const server = createServer(({ url = '' }, response) => {
       state.asked.push(url)
@@ -285,7 +350,7 @@ describe('cached', () => {
     })
     await once(server.listen(0, '127.0.0.1'), 'listening')
     const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
-    await site.command(`upstream add ${name} ${url} --format maven --private-network --packages up.*`)
+    await site.command(`upstream add ${name} ${url} --format maven --private-network --packages ${packages}`)
     onTestFinished(async () => {
       await site.command(`upstream remove ${name}`)
       server.close().closeAllConnections()
@@ -398,6 +463,29 @@ describe('cached', () => {
     const components = [{ purl: 'pkg:maven/up.bad/evil@1?type=jar' }]
     writeFileSync(join(site.work, 'bom.json'), JSON.stringify({ bomFormat: 'CycloneDX', components }))
     expect((await site.run('audit bom.json')).out).toContain('MAL-1')
+  })
+
+  const PLUGINS =
+    '<metadata><plugins><plugin><prefix>clean</prefix><artifactId>theirs</artifactId></plugin></plugins></metadata>'
+
+  test("an upstream's plugin keeps its prefix in its group, also during an outage", async () => {
+    for (const group of ['up.shared', 'up.down']) {
+      await putPlugin(`${group}:app:1`, 'clean')
+      await putPlugin(`${group}:lint-maven-plugin:1`, 'lint')
+    }
+    const state = await upstream('a', { 'up/shared/maven-metadata.xml': PLUGINS })
+    expect(await textsOf('up/shared', 'artifactId')).toEqual(['theirs', 'lint-maven-plugin'])
+    state.status = 500
+    expect(await textsOf('up/down', 'artifactId')).toEqual(['lint-maven-plugin'])
+  })
+
+  test("only a publisher of the whole group can take a prefix of Maven's default groups", async () => {
+    await upstream('a', { 'org/apache/maven/plugins/maven-metadata.xml': PLUGINS }, 'org.*')
+    const app = await tokenFor('com.first:app')
+    expect(await putPlugin('com.first:app:1', 'clean', app)).toMatch(/^409 .*of org.apache.maven.plugins has/)
+    expect(await putPlugin('com.first:app:1', 'tidy', app)).toBe('201 ')
+    expect(await putPlugin('com.first:app:2', 'clean')).toBe('201 ')
+    expect(await putPlugin('com.first:app:3', 'clean', app)).toBe('201 ')
   })
 
   test('snapshots and the prefixes of plugins are passed on', async () => {

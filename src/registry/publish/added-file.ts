@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto'
 import { inspectFile } from '../../archive/file-formats.js'
 import { fileInMemory, type StoredFile } from '../../archive/stored-file.js'
+import type { VerifiedKey } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { PackageMetadata } from '../../model/metadata.js'
 import { versionsOf } from '../../model/name-prefix.js'
@@ -10,18 +11,20 @@ import type { SignedFile, SignedVersion } from '../../model/signed-write.js'
 import { once } from '../../runtime/streams.js'
 import { isLost } from '../blob/stored-copy.js'
 import type { CallOptions, RegistryContext, ReplicatedBlob } from '../context.js'
+import { checkClaims } from './file-formats.js'
 import { storeReadme } from './readme.js'
 import { ensureBlob } from './uploaded-blob.js'
 
 /**
  * Checks a file against the version that it is for, and makes sure that a majority holds it.
  * @returns the file for the command, and the blobs that the command refers to
- * @throws BLOB_MISSING, HASH_MISMATCH, SIZE_MISMATCH, ARCHIVE_INVALID, MANIFEST_MISMATCH, LIMIT_EXCEEDED, NO_QUORUM
+ * @throws BLOB_MISSING, HASH_MISMATCH, SIZE_MISMATCH, ARCHIVE_INVALID, MANIFEST_MISMATCH, LIMIT_EXCEEDED, NO_QUORUM, and as {@link checkClaims}
  */
 export async function storeFile(
   context: RegistryContext,
   { metadata, readme }: SignedVersion,
   { content, ...signed }: SignedFile,
+  signers: readonly VerifiedKey[],
   options: CallOptions,
 ): Promise<{ readonly file: AddedFile; readonly blobs: readonly ReplicatedBlob[] }> {
   const { name, sha256: digest, sizeBytes } = signed
@@ -45,6 +48,7 @@ export async function storeFile(
     inside.inheritsLicense ? { ...inside.metadata, license: metadata.license } : inside.metadata,
     metadata,
   )
+  await checkClaims(context, { id: metadata.id, head: signed, content: stored, signers })
   if (content !== undefined) await context.uploads.check(options.caller, sizeBytes)
   const blobs = await Promise.all([
     uploaded ?? context.blobs.write(once(content as Uint8Array), { digest, sizeBytes }),

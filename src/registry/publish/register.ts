@@ -66,7 +66,7 @@ export async function registerAdmitted(
 ): Promise<Registered> {
   const { metadata, contentHash } = version
   if (version.file !== undefined) {
-    const { file, blobs } = await storeFile(context, version, version.file, options)
+    const { file, blobs } = await storeFile(context, version, version.file, verdict.verifiedKeys, options)
     return proposeVersion(context, version, verdict, undefined, blobs, options, file)
   }
   const readme = await storeReadme(context, metadata, version.readme, options)

@@ -153,6 +153,15 @@ export function goModIn(file: StoredFile): Promise<Uint8Array> {
   })
 }
 
+/** Lists the import paths of the packages in a zip that was checked: its folders with Go files. @throws ARCHIVE_INVALID */
+export function importPathsIn(file: StoredFile): Promise<string[]> {
+  return withZip(file, async (_, entries) => {
+    const sources = entries.filter(({ name }) => name.endsWith('.go'))
+    const folders = new Set(sources.map(({ name }) => name.slice(0, name.lastIndexOf('/'))))
+    return [...folders].map((folder) => folder.replace(/@[^/]+/, ''))
+  })
+}
+
 /** Lists each module once. */
 export function dependenciesOf({ module, requirements }: GoMod): Dependency[] {
   const found = new Map<string, Dependency>()

@@ -16,6 +16,9 @@ export const KINDS = { pom: 'pom', 'maven-plugin': 'plugin' } as const
 /** Of the names and requirements of one version. Those beyond it are not shown. */
 const DEPENDENCIES_MAX = 400
 
+/** A plugin of sbt may have the versions of Scala and sbt only in the name of its folder: `kit_2.12_1.0`. */
+const SBT_VERSIONS = /_\d[^_]*_\d[^_]*$/
+
 export interface InspectedMavenFile extends InspectedFile {
   /** Undefined for every other file. */
   readonly pom: Pom | undefined
@@ -63,11 +66,16 @@ export function checkFileName(name: string, id: PackageId): void {
 
 function checkCoordinates(name: string, { written }: Pom, id: PackageId): void {
   const { groupId, artifactId } = splitName(MAVEN.nativeName(id))
-  // A plugin of sbt has the versions of Scala and sbt only in the name of its folder.
   const stem = name.slice(0, -`-${id.version}.pom`.length)
+  // Rules and pages go by the first POM of a version. With another name, it could say anything while builds read a second one.
+  if (stem !== artifactId && stem !== artifactId.replace(SBT_VERSIONS, ''))
+    throw mismatch(
+      `${quoted(name)} is not the POM that builds read for ${artifactId}`,
+      `name it ${artifactId}-${id.version}.pom, or ${artifactId}-${id.version}-CLASSIFIER.pom`,
+    )
   const accepted = {
     groupId: [groupId],
-    artifactId: artifactId.startsWith(`${stem}_`) ? [artifactId, stem] : [artifactId],
+    artifactId: [artifactId, stem],
     version: [baseVersionOf(id.version), id.version],
   }
   for (const key of ['groupId', 'artifactId', 'version'] as const) {

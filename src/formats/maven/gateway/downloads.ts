@@ -8,6 +8,7 @@ import { notFound } from '../../../gateway/gateway-error.js'
 import { type Archive, sendArchive } from '../../../gateway/package-file.js'
 import { isPendingArchive, type PendingArchive } from '../../../gateway/pending-archive.js'
 import { hasReason } from '../../../model/error.js'
+import type { PluginPrefix } from '../model/maven-format.js'
 import type { FolderMetadata, MavenPath, VersionFile } from '../model/maven-path.js'
 import { findInArtifact } from './artifact.js'
 import type { Checksums } from './checksums.js'
@@ -59,13 +60,13 @@ export class Downloads {
     return sendArchive(parts, caller, found, reply, { type: typeOf(path.file), mayChange, modifiedAtMs })
   }
 
-  /** Joins what the artifact and the group with one path have. Prefixes of this registry come first. */
+  /** Joins what the artifact and the group with one path have. In a group that an upstream answers for, its plugins keep their prefixes. */
   async #folderMetadata(
     caller: GatewayCaller,
     { name, groupId }: FolderMetadata,
   ): Promise<Found<MetadataDocument>> {
     const { parts, groups } = this
-    const own = groupId === undefined ? [] : await groups.plugins(caller, groupId)
+    let own = groupId === undefined ? [] : await groups.plugins(caller, groupId)
     const find = async () => {
       if (name !== undefined) return findInArtifact(parts, caller, name, (artifact) => artifact.metadata())
       throw notFound(`the group ${groupId} has no plugins`, 'check the name of the group')
@@ -73,12 +74,20 @@ export class Downloads {
     if (own.length === 0) return find()
     const found = await find().catch((error: unknown) => {
       if (!hasReason(error, 'PACKAGE_NOT_FOUND', 'UPSTREAM_FAILED')) throw error
+      // Any other prefix may be that of a plugin which the upstream cannot name now.
+      if (error.reason === 'UPSTREAM_FAILED') own = own.filter(isNamedForPrefix)
+      if (own.length === 0) throw error
     })
-    const others =
-      found?.item.plugins.filter(({ prefix }) => !own.some((each) => each.prefix === prefix)) ?? []
-    const item = await folderDocument(found?.item.artifact, [...own, ...others])
+    const ofUpstream = found?.item.plugins ?? []
+    const added = own.filter(({ prefix }) => !ofUpstream.some((each) => each.prefix === prefix))
+    const item = await folderDocument(found?.item.artifact, [...ofUpstream, ...added])
     return { item, stale: parts.changes.isStale }
   }
+}
+
+/** Whether a plugin has the prefix that Maven derives from its name. */
+function isNamedForPrefix({ prefix, artifactId }: PluginPrefix): boolean {
+  return artifactId === `${prefix}-maven-plugin` || artifactId === `maven-${prefix}-plugin`
 }
 
 function sendChecksum(reply: FastifyReply, checksum: string): FastifyReply {

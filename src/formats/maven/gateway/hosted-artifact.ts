@@ -10,7 +10,7 @@ import { type PackageRef, parsePackageRef } from '../../../model/package-id.js'
 import { PENDING_KIND } from '../../../model/pending-version.js'
 import { quoted } from '../../../model/quoted.js'
 import { KINDS } from '../archive/maven-file.js'
-import { pluginPrefixIn } from '../archive/plugin-prefix.js'
+import { mainJarOf, pluginPrefixIn } from '../archive/plugin-prefix.js'
 import type { SnapshotFile } from '../model/maven-format.js'
 import { MAVEN, splitName } from '../model/maven-format.js'
 import {
@@ -113,15 +113,32 @@ export class HostedArtifact {
   /** Returns the prefix in the newest jar of a plugin. */
   async pluginPrefix(): Promise<string | undefined> {
     const { item } = await this.#find('maven prefix', async (found) => {
-      const jars = offeredIn(found).flatMap((each) => {
-        const name = `${splitName(this.name).artifactId}-${versionOf(each)}.jar`
-        return each.files?.find((file) => file.name === name) ?? []
-      })
-      const jar = jars.at(-1)
-      const file = jar && storedFileOf(this.parts, this.caller, { ...jar, restricted: found.restricted })
-      return { prefix: file && (await pluginPrefixIn(file)), sizeBytes: ENTRY_BYTES }
+      const jar = this.#pluginJars(offeredIn(found)).at(-1)
+      return { prefix: jar && (await this.#prefixIn(jar, found)), sizeBytes: ENTRY_BYTES }
     })
     return item.prefix
+  }
+
+  /** Returns the log index of the first jar that had a prefix. */
+  async firstIndexWith(prefix: string): Promise<number> {
+    const { item } = await this.#find(`maven first ${prefix}`, async (found) => {
+      const jars = this.#pluginJars(servedIn(found)).sort((one, other) => one.addedIndex - other.addedIndex)
+      for (const jar of jars)
+        if ((await this.#prefixIn(jar, found)) === prefix)
+          return { index: jar.addedIndex, sizeBytes: ENTRY_BYTES }
+      return { index: Number.POSITIVE_INFINITY, sizeBytes: ENTRY_BYTES }
+    })
+    return item.index
+  }
+
+  #pluginJars(versions: readonly Listed[]) {
+    return versions
+      .filter(({ version }) => version.metadata.kind === KINDS['maven-plugin'])
+      .flatMap((each) => each.files?.find(({ name }) => name === mainJarOf(this.name, versionOf(each))) ?? [])
+  }
+
+  #prefixIn(jar: Archive, { restricted }: PackageAnswer): Promise<string | undefined> {
+    return pluginPrefixIn(storedFileOf(this.parts, this.caller, { ...jar, restricted }), this.name)
   }
 
   #find<T extends Cached>(kind: string, build: (found: PackageAnswer) => Promise<T>): Promise<Found<T>> {

@@ -52,16 +52,20 @@ export class HostedGroups {
     return plugins
   }
 
+  /** Lists each prefix once, for the plugin that had it first. */
   async #readPlugins(caller: GatewayCaller, groupId: string): Promise<PluginPrefix[]> {
-    const plugins: PluginPrefix[] = []
+    const holders = new Map<string, { readonly artifact: HostedArtifact; readonly artifactId: string }>()
     for (const { id, kind } of await this.artifacts(caller, groupId)) {
       const name = MAVEN.nativeName(id)
       const named = splitName(name)
       if (kind !== KINDS['maven-plugin'] || named.groupId !== groupId) continue
       const artifact = new HostedArtifact(this.parts, name, caller)
       const prefix = await artifact.pluginPrefix().catch(undefinedOn('PACKAGE_NOT_FOUND'))
-      if (prefix !== undefined) plugins.push({ prefix, artifactId: named.artifactId })
+      if (prefix === undefined) continue
+      const other = holders.get(prefix)?.artifact
+      if (other && (await other.firstIndexWith(prefix)) < (await artifact.firstIndexWith(prefix))) continue
+      holders.set(prefix, { artifact, artifactId: named.artifactId })
     }
-    return plugins
+    return [...holders].map(([prefix, { artifactId }]) => ({ prefix, artifactId }))
   }
 }
