@@ -85,7 +85,7 @@ export class ImageChecks {
       await this.work.step()
       for (const child of each.manifests.flatMap((digest) => relations.manifest(digest) ?? []))
         all.set(child.digest, child)
-      if ((await this.context.inventory.roles.of(each.digest)).isImage) images.push(each)
+      if (await this.context.inventory.roles.isImage(each.digest)) images.push(each)
     }
     return images
   }

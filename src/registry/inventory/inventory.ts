@@ -193,7 +193,7 @@ export class Inventory implements AsyncDisposable {
       const tags = [digest, ...indexes].flatMap((each) => whole.tagsOf(each)).slice(0, SHOWN_TAGS_MAX)
       const image = { repository, ref, digest, indexes, tags }
       try {
-        if ((await this.roles.of(digest)).isImage)
+        if (await this.roles.isImage(digest))
           images.push({ ...image, sboms: await this.sbomsOf(whole, manifest) })
         if (subject !== undefined && isCachedSboms(ref))
           for (const sbom of await this.#sbomsIn([{ manifest, subject, keyIds: [keyId] }]))

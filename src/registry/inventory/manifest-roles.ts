@@ -1,11 +1,11 @@
 import { LRUCache } from 'lru-cache'
 import { type SignatureLayer, signatureLayers } from '../../formats/oci/archive/cosign.js'
-import { kindOf } from '../../formats/oci/archive/image-details.js'
 import {
   type Descriptor,
   type ParsedManifest,
   parseManifest,
 } from '../../formats/oci/archive/image-manifest.js'
+import { type BlobSample, imageOrSamples, showsImage } from '../../formats/oci/archive/runnable-image.js'
 import { sbomLayers } from '../../formats/oci/archive/sbom.js'
 import type { Digest } from '../../model/content-hash.js'
 import { unlessRefused } from '../../model/error.js'
@@ -17,13 +17,13 @@ import { readWhole } from '../image/manifest-bytes.js'
 export const ATTACHED_LAYERS_MAX = 16
 const CACHED_MANIFESTS_MAX = 50_000
 const CACHED_BYTES_MAX = 32 * 1024 * 1024
-/** Docker also runs an image whose config has one of these types. */
-const OLD_CONFIG_TYPES: readonly (string | undefined)[] = [undefined, 'application/octet-stream']
 
 /** What a manifest is, as far as vulnerabilities and rules are concerned. */
 export interface ManifestRole {
-  /** Whether a container can run from it. Signatures and attestations often have the config of an image, but no file system. */
+  /** Whether the manifest alone shows that a container can run from it. {@link ManifestRoles.isImage} also reads its blobs. */
   readonly isImage: boolean
+  /** What must still be read to know that it is no image. */
+  readonly samples: readonly BlobSample[]
   readonly sboms: readonly Pick<Descriptor, 'digest' | 'sizeBytes'>[]
   readonly signatures: readonly SignatureLayer[]
   /** The entries of an index. */
@@ -32,7 +32,14 @@ export interface ManifestRole {
   readonly attestations: readonly { readonly digest: Digest; readonly subject: Digest }[]
 }
 
-const NO_ROLE: ManifestRole = { isImage: false, sboms: [], signatures: [], manifests: [], attestations: [] }
+const NO_ROLE: ManifestRole = {
+  isImage: false,
+  samples: [],
+  sboms: [],
+  signatures: [],
+  manifests: [],
+  attestations: [],
+}
 
 /** Reads the roles of manifests, and caches them. */
 export class ManifestRoles {
@@ -51,16 +58,31 @@ export class ManifestRoles {
     const bytes = await readWhole(this.parts, digest)
     const parsed = unlessRefused(() => parseManifest(bytes))
     // An earlier release took larger manifests. Such a one must not pass the rules unseen.
-    const role = parsed === undefined ? { ...NO_ROLE, isImage: true } : roleOf(parsed)
+    const role = parsed === undefined ? { ...NO_ROLE, isImage: true } : roleOf(parsed, bytes)
     this.#cached.set(digest, role)
     return role
   }
+
+  /** Whether a client may run a manifest that was pushed here. The blobs of a cached one may be missing. @throws as {@link of} */
+  async isImage(digest: Digest): Promise<boolean> {
+    const role = await this.of(digest)
+    if (role.samples.length === 0) return role.isImage
+    let isImage = false
+    for (const sample of role.samples) {
+      const range = { offset: 0, lengthBytes: sample.lengthBytes }
+      isImage ||= showsImage(sample, await readWhole(this.parts, sample.digest, range))
+    }
+    this.#cached.set(digest, { ...role, isImage, samples: [] })
+    return isImage
+  }
 }
 
-function roleOf(manifest: ParsedManifest): ManifestRole {
+function roleOf(manifest: ParsedManifest, bytes: Uint8Array): ManifestRole {
+  const found = imageOrSamples(manifest, bytes)
   const sboms = sbomLayers(manifest).map(({ digest, sizeBytes }) => ({ digest, sizeBytes }))
   return {
-    isImage: isImage(manifest),
+    isImage: found === true,
+    samples: found === true ? [] : found,
     // cosign adds the newest last.
     sboms: sboms.slice(-ATTACHED_LAYERS_MAX),
     signatures: signatureLayers(manifest).slice(-ATTACHED_LAYERS_MAX),
@@ -70,12 +92,4 @@ function roleOf(manifest: ParsedManifest): ManifestRole {
       return subject === undefined ? [] : [{ digest, subject }]
     }),
   }
-}
-
-function isImage({ config, layers }: ParsedManifest): boolean {
-  if (config === undefined) return false
-  if (kindOf(config.mediaType) !== 'image' && !OLD_CONFIG_TYPES.includes(config.mediaType)) return false
-  const isFileSystem = ({ mediaType = 'application/vnd.docker' }: Descriptor) =>
-    /^application\/(vnd\.oci\.image|vnd\.docker|octet-stream)/.test(mediaType)
-  return layers.length === 0 || layers.some(isFileSystem)
 }
