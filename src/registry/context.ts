@@ -87,6 +87,8 @@ export interface DownloadTally {
   use(digest: Digest): void
   /** Records who downloaded a file today. Needs cluster version 5. */
   downloaded(download: FileDownload): void
+  /** The same for a file that the state does not have yet, as that of an upstream at its first download. */
+  downloadedUnstored(download: FileDownload): void
   /** Needs cluster version 5. */
   pulled(pulls: ImagePulls): void
   /** Needs cluster version 5. */

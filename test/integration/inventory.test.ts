@@ -338,12 +338,16 @@ describe('downloads', () => {
         (await affected(`${query} --who`)).flatMap(({ downloaders }) =>
           downloaders.map(({ account, days }) => `${account} ${days.length}`),
         )
-      await expect.poll(() => who('oci:seen/web:1'), SLOW).toEqual(['cluster 1'])
+      await expect
+        .poll(async () => (await who('oci:seen/web:1')).sort(), SLOW)
+        .toEqual(['cluster 1', 'scanner 1'])
+      await expect
+        .poll(() => site.command('info oci:seen/web'), SLOW)
+        .toMatchObject({ pulls: 2, tags: [{ pulls: 2 }] })
       expect([await who('file:seen/a.txt'), await who('npm:@acme/seen@1.0.0')]).toEqual([
         ['cluster 1'],
         ['ada 1'],
       ])
-      expect(await site.command('info oci:seen/web')).toMatchObject({ pulls: 2, tags: [{ pulls: 2 }] })
       expect((await as(tokens.ci, 'affected oci:seen/web --who')).json.error.reason).toBe('NOT_ALLOWED')
       await site.command('policy set * --download-history off')
       expect((await site.run('affected oci:seen/web --who', { json: false })).out).toContain(
@@ -352,6 +356,49 @@ describe('downloads', () => {
       await site.command('policy set * --download-history on')
     },
   )
+
+  test(
+    'the history has a download by a scanner, by hash, and of a manifest over gRPC or by HEAD',
+    SLOW,
+    async () => {
+      const headers = { authorization: `Bearer ${tokens.ci}` }
+      for (const name of ['scan', 'hash', 'range'])
+        await site.said(`/files/side/${name}`, { method: 'PUT', body: `side ${name}`, headers })
+      const ref = toRepository('side/web')
+      const [inline, streamed, checked] = [imageOf(['inline']), imageOf(['streamed']), imageOf(['checked'])]
+      for (const [tag, image] of Object.entries({ inline, streamed, checked }))
+        await push('side/web', image, tag)
+      await request('/files/side/scan', 'scanner')
+      await site.said('/files/side/range', { headers: { ...headers, range: 'bytes=1-2' } })
+      for await (const _ of site.client.download({ sha256: blobOf('side hash').sha256, offset: 1 }));
+      await site.client.images.getManifest(ref, { digest: inline.sha256 })
+      for await (const _ of site.client.images.download(ref, streamed.sha256));
+      await request('/v2/side/web/manifests/checked', 'reader', 'HEAD')
+      const expected = {
+        'file:side/scan': 'scanner',
+        'file:side/range': 'ci',
+        'file:side/hash': 'ada',
+        'oci:side/web:inline': 'ada',
+        'oci:side/web:streamed': 'ada',
+        'oci:side/web:checked': 'cluster',
+      }
+      for (const [query, account] of Object.entries(expected))
+        await expect
+          .poll(() => affected(`${query} --who`), SLOW)
+          .toMatchObject([{ downloaders: [{ account }] }])
+    },
+  )
+
+  test("the history has an upstream's file that was fetched over gRPC", SLOW, async () => {
+    const address = await serve((request, response) =>
+      request.url?.endsWith('.jar') ? response.end(request.url) : response.writeHead(404).end(),
+    )
+    await site.command(`upstream add jars ${address} --format maven --private-network`)
+    await site.client.upstreams.fetch('maven', 'side:lib', '1/lib-1.jar')
+    for await (const _ of site.client.upstreams.download('maven', 'side:lib', '2/lib-2.jar'));
+    const byAda = { downloaders: [{ account: 'ada' }] }
+    await expect.poll(() => affected('maven:side:lib --who'), SLOW).toMatchObject([byAda, byAda])
+  })
 
   test('a report has a limit', async () => {
     const files = Array(LIMITS.reportedDownloadsMax + 1).fill(blobOf('a').sha256)

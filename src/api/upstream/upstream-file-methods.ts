@@ -3,9 +3,10 @@ import { PACKAGE_MANAGERS, type PackageManager } from '../../model/format.js'
 import { toImageDigest, toRepository } from '../../model/image-name.js'
 import { quoted } from '../../model/quoted.js'
 import type { CallOptions, RegistryContext } from '../../registry/context.js'
+import { noteUpstreamDownload } from '../../registry/inventory/downloaders.js'
 import { checkIndex, tryCatchUp } from '../../registry/read-view.js'
 import { partsOfFile } from '../../registry/upstream/file-parts.js'
-import { isPending } from '../../registry/upstream/upstream-fetches.js'
+import { isPending, type Pending } from '../../registry/upstream/upstream-fetches.js'
 import { type FetchedVersion, UpstreamFiles } from '../../registry/upstream/upstream-files.js'
 import type { UpstreamServiceHandlers } from '../../rpc/gen/ggen/marketplace/v1/UpstreamService.js'
 import { type Received, type Sent, toCount } from '../../wire/message.js'
@@ -32,6 +33,12 @@ export function fileMethods(
     return (await registry.upstreamImages.blob(question, toImageDigest(version, 'version'), 'read')).file
   }
 
+  /** The hash of a file that is still arriving is known only at its end, which the caller need not wait for. */
+  async function note(file: FetchedVersion | Pending<FetchedVersion>, options: CallOptions): Promise<void> {
+    const { sha256 } = isPending<FetchedVersion>(file) ? await file.finished() : file
+    await noteUpstreamDownload(registry, sha256, options)
+  }
+
   async function* send(
     request: Received<'DownloadUpstreamFileRequest'>,
     options: CallOptions,
@@ -40,7 +47,10 @@ export function fileMethods(
     // The rest of a file must not leave after a rule or a takedown that came since its start.
     if (offset > 0) await tryCatchUp(registry)
     let leftBytes = toCount(request.lengthBytes, 'length_bytes') || Number.POSITIVE_INFINITY
-    for await (const part of partsOfFile(registry.blobs, await begin(request, options), offset)) {
+    const file = await begin(request, options)
+    // An image is in the history by its manifest. A fetch that fails gives nobody a file, and its readers get the error.
+    if (request.protocol !== 'oci') note(file, options).catch(() => {})
+    for await (const part of partsOfFile(registry.blobs, file, offset)) {
       yield 'chunk' in part ? { chunk: toBuffer(part.chunk) } : part
       if ('chunk' in part) leftBytes -= part.chunk.length
       if (leftBytes <= 0) return
@@ -48,7 +58,7 @@ export function fileMethods(
   }
 
   return {
-    FetchUpstreamVersion: unary(api, 'FetchUpstreamVersion', async (request) => {
+    FetchUpstreamVersion: unary(api, 'FetchUpstreamVersion', async (request, options) => {
       const { protocol, name, version, minIndex, acceptsPending, waitsUntilStored } = request
       checkIndex(minIndex, 'min_index')
       const id = { protocol: protocolOf(protocol), name, version }
@@ -56,6 +66,7 @@ export function fileMethods(
       const found = await files[method](id, minIndex)
       if (isPending<FetchedVersion>(found)) return { isPending: true, sizeBytes: found.sizeBytes ?? 0 }
       const { sha256, sizeBytes, notice = '', archive } = found
+      if (archive !== undefined) await noteUpstreamDownload(registry, sha256, options)
       return { sha256, sizeBytes, notice, archive: archive && toBuffer(archive) }
     }),
     DownloadUpstreamFile: serverStream(

@@ -3,6 +3,7 @@ import { MarketplaceError } from '../../model/error.js'
 import { formatDigest, toImageDigest, toManifestReference, toRepository } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import type { CallOptions, RegistryContext } from '../../registry/context.js'
+import { noteUpstreamDownload } from '../../registry/inventory/downloaders.js'
 import { checkIndex, openView } from '../../registry/read-view.js'
 import { cacheEntries, evictable, largestOf, usageOf } from '../../registry/upstream/cache-usage.js'
 import { CachedPackages } from '../../registry/upstream/cached-packages.js'
@@ -135,13 +136,16 @@ export function upstreamService(
 type ImageMethod = 'GetUpstreamManifest' | 'GetUpstreamBlob' | 'ListUpstreamTags' | 'ListUpstreamReferrers'
 
 function imageMethods(
-  { state: { historyId }, upstreamImages: images }: RegistryContext,
+  registry: RegistryContext,
   api: ApiContext,
 ): Pick<UpstreamServiceHandlers, ImageMethod> {
+  const { historyId } = registry.state
+  const images = registry.upstreamImages
   return {
     GetUpstreamManifest: unary(api, 'GetUpstreamManifest', async (request, options) => {
       const reference = toManifestReference(request.reference)
       const { name, digest, bytes, ...found } = await images.manifest(questionOf(request, options), reference)
+      await noteUpstreamDownload(registry, digest, options)
       return {
         ...found,
         historyId,

@@ -98,6 +98,9 @@ const DOWNLOADING: ReadonlySet<ApiMethod> = new Set<ApiMethod>([
   'RecordDownload',
   'ReportDownloads',
   'GetManifest',
+  'GetUpstreamManifest',
+  'FetchUpstreamVersion',
+  'DownloadUpstreamFile',
 ])
 
 /** How often a node without calls notes that it has contact with a majority. */

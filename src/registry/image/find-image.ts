@@ -16,7 +16,7 @@ import type { StateView } from '../../state/state-view.js'
 import { Names } from '../access/names.js'
 import { isLost } from '../blob/stored-copy.js'
 import type { CallOptions, RegistryContext } from '../context.js'
-import { isScan } from '../inventory/downloaders.js'
+import { isScan, noteDownload } from '../inventory/downloaders.js'
 import { checkPull } from '../inventory/image-checks.js'
 import { openView } from '../read-view.js'
 import { SHOWN_TAGS_MAX } from './list-images.js'
@@ -57,6 +57,7 @@ export async function getManifest(
   if (demand.isPull) await checkPull(context, view, { ref, reference, manifest }, options)
   if (demand.isPull && !isScan(options) && view.downloads.isUnrecorded(digest, context.clock.wallMs()))
     context.downloads.use(digest)
+  if (demand.withContent) noteDownload(context, view, digest, options)
   const isInline = demand.withContent && sizeBytes <= LIMITS.inlineFileBytesMax
   return {
     index: view.appliedIndex,

@@ -56,16 +56,31 @@ export function holderNameOf(
   }
 }
 
-/** Notes that the caller has downloaded a file or a manifest. A scan is no download. */
+/** Notes that the caller gets a file or a manifest, or a part of one. */
 export function noteDownload(
   { state, downloads }: Pick<RegistryContext, 'state' | 'downloads'>,
+  view: StateView,
   digest: Digest,
   { caller }: CallOptions,
 ): void {
-  if (state.applied.clusterVersion < INVENTORY_CLUSTER_VERSION || isScan({ caller })) return
-  downloads.downloaded({ digest, keyId: caller?.holder?.keyId ?? ANONYMOUS_KEY_ID })
+  if (state.applied.clusterVersion < INVENTORY_CLUSTER_VERSION || !view.downloads.history.isOn) return
+  const download = { digest, keyId: caller?.holder?.keyId ?? ANONYMOUS_KEY_ID }
+  if (view.blobs.isReferenced(digest)) downloads.downloaded(download)
+  else downloads.downloadedUnstored(download)
 }
 
+/** As {@link noteDownload}, for what a node passes on from an upstream. */
+export async function noteUpstreamDownload(
+  context: Pick<RegistryContext, 'state' | 'downloads'>,
+  digest: Digest,
+  options: CallOptions,
+): Promise<void> {
+  // stale: a file that this node does not know yet is noted later.
+  await using view = await context.state.view({ consistency: 'stale' })
+  noteDownload(context, view, digest, options)
+}
+
+/** A scan is in the download history, but it counts as no pull, and keeps no image from cleanup. */
 export function isScan({ caller }: CallOptions): boolean {
   const token = caller?.holder?.key?.token
   // A token that also publishes is one of a build, which pulls base images.
@@ -95,13 +110,13 @@ export async function reportDownloads(
     })
   // stale: apply skips what the registry lacks.
   await using view = await openView(context, { consistency: 'stale' }, options)
-  if (context.state.applied.clusterVersion < INVENTORY_CLUSTER_VERSION || isScan(options))
-    return view.appliedIndex
-  if (view.downloads.history.isOn) for (const digest of files) noteDownload(context, digest, options)
+  if (context.state.applied.clusterVersion < INVENTORY_CLUSTER_VERSION) return view.appliedIndex
+  for (const digest of files) noteDownload(context, view, digest, options)
   const keyId = options.caller?.holder?.keyId ?? ANONYMOUS_KEY_ID
   const known = oldAddresses.length === 0 ? [] : view.upstreams.oldAddresses
   for (const { path } of known)
     if (oldAddresses.includes(path)) context.downloads.usedOldAddress({ path, keyId })
+  if (isScan(options)) return view.appliedIndex
   for (const { ref, digest, count } of pulls)
     if (view.visibility.sees(ref))
       context.downloads.pulled({ ref, digest, count: Math.min(count, PULLS_IN_REPORT_MAX) })

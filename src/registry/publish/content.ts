@@ -86,7 +86,6 @@ export async function download(
       const sentLast = end === info.sizeBytes && demand.offset < end
       if (id === undefined || !sentLast) return
       context.downloads.count(id)
-      if (target.isRecorded) noteDownload(context, target.digest, options)
     },
   }
 }
@@ -96,8 +95,6 @@ interface Target extends Pick<Download, 'index' | 'yanked' | 'yankReason'> {
   /** What the state says; 0 if it does not know. */
   readonly sizeBytes: number
   readonly id?: PackageId | undefined
-  /** Whether the download history is on. */
-  readonly isRecorded?: boolean | undefined
   /** Set if the blob is still being fetched. */
   readonly blobs?: Pick<BlobStore, 'info' | 'read'> | undefined
 }
@@ -133,6 +130,8 @@ async function locate(context: RegistryContext, demand: DownloadDemand, options:
     const { digest } = demand.contentHash
     if (demand.repository !== undefined) {
       checkInRepository(view, demand.repository, digest)
+      // An image is in the history by its manifest, so layers are left out.
+      if (view.images.in(demand.repository).manifest(digest)) noteDownload(context, view, digest, options)
       return { index, digest, sizeBytes: sizeOf(digest), yanked: false }
     }
     if (options.caller?.backsUp !== true && (await isHiddenBlob(context, view, digest, options)))
@@ -147,6 +146,7 @@ async function locate(context: RegistryContext, demand: DownloadDemand, options:
     if (context.isMirror && !demand.withDistrusted && !view.blobs.isReferenced(digest))
       throw unreferenced(digest)
     use(digest)
+    if (!isForBackup(context, demand, options)) noteDownload(context, view, digest, options)
     return { index, digest, sizeBytes: sizeOf(digest), yanked: false }
   }
   const version = findVersion(view, demand.id)
@@ -165,12 +165,12 @@ async function locate(context: RegistryContext, demand: DownloadDemand, options:
     })
   }
   use(digest)
+  noteDownload(context, view, digest, options)
   return {
     index,
     digest,
     sizeBytes: sizeOf(digest),
     id,
-    isRecorded: view.downloads.history.isOn,
     yanked: version.yanked,
     yankReason: version.yankReason,
   }

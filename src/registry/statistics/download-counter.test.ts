@@ -1,4 +1,5 @@
-import { describe, expect, test } from 'vitest'
+import { hash } from 'node:crypto'
+import { describe, expect, test, vi } from 'vitest'
 import {
   archiveOf,
   inChunks,
@@ -8,10 +9,13 @@ import {
 } from '../../../test/registry/signed-package.js'
 import { openTestRegistry } from '../../../test/registry/test-registry.js'
 import type { DownloadsCommand } from '../../model/command.js'
+import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
+import { noteUpstreamDownload } from '../inventory/downloaders.js'
 import { download } from '../publish/content.js'
 import { publish } from '../publish/publish.js'
 import { register } from '../publish/register.js'
+import { UNSTORED_WAIT_MS } from './download-counter.js'
 import { getStats } from './stats.js'
 
 const { id } = metadataOf('acme/web@1.0.0')
@@ -77,6 +81,27 @@ describe('counting downloads', () => {
     expect(await part(50, 0)).toEqual([size - 50, 1])
     expect(await part(size, 0)).toEqual([0, 1])
     expect(await part(0, size)).toEqual([size, 2])
+  })
+
+  test.each([
+    ['waits for it', 0, 1],
+    ['is dropped after an hour', UNSTORED_WAIT_MS, 0],
+  ])('the download of a file that is not stored yet %s', async (_name, passedMs, rows) => {
+    const { registry, batches } = await opened()
+    await using _ = registry
+    const { context, downloads } = registry
+    const metadata = metadataOf('acme/late@1.0.0')
+    const bytes = await archiveOf(metadata)
+    await noteUpstreamDownload(context, hash('sha256', bytes) as Digest, {})
+    {
+      const laterMs = context.clock.monotonicMs() + passedMs
+      using _clock = vi.spyOn(context.clock, 'monotonicMs').mockReturnValue(laterMs)
+      await downloads.flush()
+    }
+    expect(batches()).toEqual([])
+    await publish(context, signedPublish(metadata, bytes), inChunks(bytes))
+    await downloads.flush()
+    expect(batches().flatMap(({ downloaders = [] }) => downloaders)).toHaveLength(rows)
   })
 
   test('the remaining counts are proposed when the node stops', async () => {

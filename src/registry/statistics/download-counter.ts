@@ -18,6 +18,9 @@ const BATCH_ENTRIES_MAX = 10_000
 
 const NOTED_MAX = 50_000
 
+/** How long the download of a file waits for that file to be stored. The files of a large install take minutes. */
+export const UNSTORED_WAIT_MS = 60 * 60_000
+
 interface Batch {
   readonly command: DownloadsCommand
   readonly counts: Map<string, Count>
@@ -44,6 +47,10 @@ export class DownloadCounter implements DownloadTally, AsyncDisposable {
   #oldAddressUses = new Map<string, OldAddressUse>()
   /** The day on which this node last took each download. Most are repeats, which change nothing. */
   readonly #noted = new LRUCache<string, number>(entriesAtMost(NOTED_MAX))
+  /** Apply would skip these, because it does not know their files yet. */
+  readonly #unstored = new LRUCache<string, FileDownload & { readonly untilMs: number }>(
+    entriesAtMost(BATCH_ENTRIES_MAX),
+  )
   #batch: Batch | undefined
   #epoch = 0
   #timer: Timer | undefined
@@ -85,6 +92,30 @@ export class DownloadCounter implements DownloadTally, AsyncDisposable {
     this.#again()
   }
 
+  downloadedUnstored(download: FileDownload): void {
+    const untilMs = this.context.clock.monotonicMs() + UNSTORED_WAIT_MS
+    this.#unstored.set(download.digest + download.keyId, { ...download, untilMs })
+    this.#again()
+  }
+
+  /** Takes the waiting downloads whose files are stored by now into the next batch. */
+  async #takeStored(): Promise<void> {
+    const { state, clock } = this.context
+    try {
+      // stale: the next round sees the rest.
+      await using view = await state.view({ consistency: 'stale' })
+      for (const [key, { untilMs, ...download }] of [...this.#unstored]) {
+        const isOver = clock.monotonicMs() >= untilMs
+        if (!isOver && !view.blobs.isReferenced(download.digest)) continue
+        this.#unstored.delete(key)
+        if (!isOver) this.downloaded(download)
+      }
+    } catch (error) {
+      if (!(error instanceof MarketplaceError)) throw error
+    }
+    if (this.#unstored.size > 0) this.#again()
+  }
+
   pulled(pulls: ImagePulls): void {
     const key = `${packageKey(pulls.ref)}@${pulls.digest}`
     if (!this.#pulls.has(key) && !this.#hasRoom(() => this.#pulls.size)) return
@@ -107,9 +138,13 @@ export class DownloadCounter implements DownloadTally, AsyncDisposable {
     return !this.#stopped && size() < BATCH_ENTRIES_MAX
   }
 
-  get #isEmpty(): boolean {
+  get #longestList(): number {
     const lists = [this.#gathering, this.#used, this.#downloaders, this.#pulls, this.#oldAddressUses]
-    return lists.every(({ size }) => size === 0)
+    return Math.max(...lists.map(({ size }) => size))
+  }
+
+  get #isEmpty(): boolean {
+    return this.#longestList === 0
   }
 
   /**
@@ -132,6 +167,11 @@ export class DownloadCounter implements DownloadTally, AsyncDisposable {
   }
 
   async #propose(): Promise<void> {
+    // A full list must be emptied at once, so its batch does not wait for a view.
+    if (this.#unstored.size > 0) {
+      if (this.#longestList < BATCH_ENTRIES_MAX) await this.#takeStored()
+      else this.#again()
+    }
     this.#batch ??= this.#take()
     if (this.#batch === undefined) return
     const batch = this.#batch

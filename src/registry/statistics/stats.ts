@@ -113,7 +113,7 @@ export async function recordDownload(
     queries.filter((each) => {
       const found = unlessRefused(() => findVersion(view, each))
       if (found !== undefined) context.downloads.count(found.metadata.id)
-      if (found?.content && view.downloads.history.isOn) noteDownload(context, found.content.sha256, options)
+      if (found?.content) noteDownload(context, view, found.content.sha256, options)
       return found === undefined
     })
   let unknown: readonly PackageQuery[]
