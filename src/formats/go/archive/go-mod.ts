@@ -17,11 +17,14 @@ const TOKEN = /\/\/.*|"(?:\\.|[^"\\])*"|`[^`]*`|[()]|(?:(?!\/\/)[^\s()])+/g
 /** Longer lines are no directives that are read here. */
 const LINE_LENGTH_MAX = 2_048
 
+/** How much of a `go.mod` is read. Go allows 16 MiB, which fit into a zip of 16 KiB. The rest is served, but not described. */
+export const GO_MOD_LIMITS = { linesMax: 20_000, lengthMax: 1024 * 1024 } as const
+
 export function readGoMod(text: string): GoMod {
   const first = new Map<string, string | undefined>()
   const requirements: Requirement[] = []
   let block: string | undefined
-  for (const line of text.split('\n')) {
+  for (const line of firstLines(text)) {
     const tokens: string[] = line.slice(0, LINE_LENGTH_MAX).match(TOKEN) ?? []
     const comment = tokens.at(-1)?.startsWith('//') ? tokens.pop() : undefined
     if (tokens.length === 0) continue
@@ -38,6 +41,12 @@ export function readGoMod(text: string): GoMod {
       requirements.push({ path: value, version, isIndirect: /^\/\/\s*indirect\b/.test(comment ?? '') })
   }
   return { module: first.get('module'), go: first.get('go'), requirements }
+}
+
+function firstLines(text: string): string[] {
+  const { linesMax, lengthMax } = GO_MOD_LIMITS
+  const end = text.length <= lengthMax ? text.length : text.lastIndexOf('\n', lengthMax) + 1
+  return text.slice(0, end).split('\n', linesMax)
 }
 
 function unquoted(token: string): string {

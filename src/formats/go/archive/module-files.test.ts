@@ -1,3 +1,4 @@
+import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { readGoMod } from './go-mod.js'
 import { entriesProblem, MODULE_LIMITS, packedFiles } from './module-files.js'
@@ -38,4 +39,34 @@ test.each([
 ])('%s can have %i bytes, and no more', (path, sizeBytes) => {
   expect(entriesProblem([{ path, sizeBytes }])).toBeUndefined()
   expect(entriesProblem([{ path, sizeBytes: sizeBytes + 1 }])).toContain(String(sizeBytes))
+})
+
+test('two entries collide as if each of their folders were compared', () => {
+  const element = fc.constantFrom('a', 'A', 'a.b', 'a b', 'é', 'É')
+  const entry = fc.record({
+    elements: fc.array(element, { minLength: 1, maxLength: 3 }),
+    isFolder: fc.boolean(),
+  })
+  const property = fc.property(fc.array(entry, { maxLength: 5 }), (entries) => {
+    const all = entries.flatMap(({ elements, isFolder }) =>
+      elements.map((_, at) => ({
+        path: elements.slice(0, at + 1).join('/'),
+        isFolder: isFolder || at < elements.length - 1,
+      })),
+    )
+    const collides = all.some((one, at) =>
+      all
+        .slice(0, at)
+        .some(
+          (other) =>
+            one.path.toLowerCase() === other.path.toLowerCase() &&
+            !(one.path === other.path && one.isFolder && other.isFolder),
+        ),
+    )
+    const problem = entriesProblem(
+      entries.map(({ elements, isFolder }) => ({ path: elements.join('/'), isFolder, sizeBytes: 0 })),
+    )
+    expect(problem !== undefined).toBe(collides)
+  })
+  fc.assert(property, { seed: 1, numRuns: 2_000 })
 })

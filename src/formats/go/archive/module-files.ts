@@ -26,16 +26,15 @@ const FILE_NAME = /^[\p{L}0-9!#$%&()+,\-.=@[\]^_{}~ ]+$/u
 
 /** Says why Go would refuse a module with these entries; undefined if it takes them. */
 export function entriesProblem(entries: readonly ModuleEntry[]): string | undefined {
-  const taken = new Map<string, ModuleEntry>()
   let bytes = 0
   for (const entry of entries) {
-    const problem = nameProblem(entry) ?? collisionOf(entry, taken)
+    const problem = nameProblem(entry)
     if (problem !== undefined) return `${quoted(entry.path)} ${problem}`
     bytes += entry.sizeBytes
   }
   if (bytes > MODULE_LIMITS.bytesMax)
     return `its files have ${bytes} bytes, the limit is ${MODULE_LIMITS.bytesMax}`
-  return undefined
+  return collisionIn(entries)
 }
 
 function nameProblem({ path, sizeBytes, isFolder }: ModuleEntry): string | undefined {
@@ -50,25 +49,35 @@ function nameProblem({ path, sizeBytes, isFolder }: ModuleEntry): string | undef
   return undefined
 }
 
-/** Notes an entry and its folders. @param taken by their paths without case */
-function collisionOf(entry: ModuleEntry, taken: Map<string, ModuleEntry>): string | undefined {
-  for (
-    let each = entry;
-    each.path !== '';
-    each = { path: folderOf(each.path), sizeBytes: 0, isFolder: true }
-  ) {
-    const folded = withoutCase(each.path)
-    const other = taken.get(folded)
-    if (other !== undefined && other.path !== each.path)
-      return `differs only in case from ${quoted(other.path)}`
-    if (other !== undefined) return other.isFolder && each.isFolder ? undefined : 'is there twice'
-    taken.set(folded, each)
+/** Sorted without case, the entries of a folder follow it directly. So it is enough to compare neighbours, however deep the paths are. */
+function collisionIn(entries: readonly ModuleEntry[]): string | undefined {
+  // The zero byte sorts before every character of a name.
+  const sorted = entries.map((entry) => ({ entry, key: withoutCase(entry.path).replaceAll('/', '\0') }))
+  sorted.sort((one, other) => (one.key < other.key ? -1 : Number(one.key > other.key)))
+  let earlier: ModuleEntry | undefined
+  for (const { entry } of sorted) {
+    const problem = earlier && collisionOf(earlier, entry)
+    if (problem !== undefined) return `${quoted(entry.path)} ${problem}`
+    earlier = entry
   }
   return undefined
 }
 
+function collisionOf(earlier: ModuleEntry, later: ModuleEntry): string | undefined {
+  const elements = earlier.path.split('/')
+  const others = later.path.split('/')
+  const at = elements.findIndex((element, position) => element !== others[position])
+  if (at < 0) {
+    const areFolders = earlier.isFolder && (later.isFolder || others.length > elements.length)
+    return areFolders ? undefined : 'is there twice'
+  }
+  if (withoutCase(elements[at] ?? '') !== withoutCase(others[at] ?? '')) return undefined
+  return `differs only in case from ${quoted(elements.slice(0, at + 1).join('/'))}`
+}
+
 /** Folds each letter by itself, as Go does: `ß` is not `ss`. */
 function withoutCase(path: string): string {
+  if (/^[ -~]*$/.test(path)) return path.toLowerCase()
   return path.replace(/[A-Z]+|[^\0-\x7f]/gu, (letters) => {
     const capitals = letters.toUpperCase()
     return (capitals.length === letters.length ? capitals : letters).toLowerCase()
