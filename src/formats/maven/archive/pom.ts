@@ -14,6 +14,10 @@ export const POM_LIMITS = {
   propertyDepthMax: 5,
   /** Parents that are read in search of a license. */
   parentsMax: 16,
+  /** No further parent is read once those before it have this size together. */
+  parentsBytesMax: 2 * 1024 * 1024,
+  /** Dependencies, developers or licenses that are read. */
+  listEntriesMax: 400,
 } as const
 
 export interface Coordinates {
@@ -33,6 +37,7 @@ export interface PomDependency extends Omit<Coordinates, 'version'> {
 export interface Pom {
   /** As they are written, or as those of the parent are. A build can set their properties, so those are not replaced. */
   readonly written: { readonly [Key in keyof Coordinates]: string | undefined }
+  readonly sizeBytes: number
   readonly parent: Coordinates | undefined
   readonly packaging: string
   readonly description: string | undefined
@@ -57,7 +62,7 @@ export async function readPom(name: string, file: StoredFile): Promise<Pom> {
     // Maven reads a POM with blanks before its declaration.
     const project = xmlRoot(xmlText(bytes).trimStart())
     if (project.name !== 'project') throw new XmlProblem('has no <project>')
-    return pomOf(project)
+    return { ...pomOf(project), sizeBytes: file.sizeBytes }
   } catch (cause) {
     if (!(cause instanceof XmlProblem)) throw cause
     throw new MarketplaceError({
@@ -70,7 +75,7 @@ export async function readPom(name: string, file: StoredFile): Promise<Pom> {
   }
 }
 
-function pomOf(project: XmlElement): Pom {
+function pomOf(project: XmlElement): Omit<Pom, 'sizeBytes'> {
   const inherited = (key: string) => textAt(project, key) ?? textAt(project, 'parent', key)
   const written = {
     groupId: inherited('groupId'),
@@ -80,7 +85,8 @@ function pomOf(project: XmlElement): Pom {
   const properties = propertiesOf(project, written)
   const text = (element: XmlElement | undefined, ...names: string[]) =>
     expanded(textAt(element, ...names), properties, POM_LIMITS.textLengthMax)
-  const listed = (list: string, entry: string) => childrenOf(elementAt(project, list), entry)
+  const listed = (list: string, entry: string) =>
+    childrenOf(elementAt(project, list), entry).slice(0, POM_LIMITS.listEntriesMax)
   const named = (element: XmlElement | undefined) => ({
     groupId: text(element, 'groupId') ?? '',
     artifactId: text(element, 'artifactId') ?? '',
@@ -125,12 +131,24 @@ function expanded(
   properties: ReadonlyMap<string, string | undefined>,
   lengthMax: number,
 ): string | undefined {
-  let result = text?.replace(/\s+/g, ' ').slice(0, lengthMax)
-  for (let depth = 0; result?.includes('${') && depth < POM_LIMITS.propertyDepthMax; depth++)
-    result = result
-      .replace(/\$\{([^${}]+)\}/g, (whole, name) => properties.get(name)?.slice(0, lengthMax) ?? whole)
-      .slice(0, lengthMax)
-  return result?.replace(/\s+/g, ' ').toWellFormed()
+  if (text === undefined) return undefined
+  let result = ''
+  // No property is empty, so each reference adds to the result, and the work ends with its length.
+  const append = (part: string, open: readonly string[]): void => {
+    let from = 0
+    for (const { 0: whole, 1: name = '', index } of part.matchAll(/\$\{([^${}]+)\}/g)) {
+      result += part.slice(from, index)
+      if (result.length >= lengthMax) return
+      from = index + whole.length
+      const isFollowed = open.length < POM_LIMITS.propertyDepthMax && !open.includes(name)
+      const value = isFollowed ? properties.get(name) : undefined
+      if (value === undefined) result += whole
+      else append(value.slice(0, lengthMax), [...open, name])
+    }
+    result += part.slice(from)
+  }
+  append(text.replace(/\s+/g, ' ').slice(0, lengthMax), [])
+  return result.slice(0, lengthMax).replace(/\s+/g, ' ').toWellFormed()
 }
 
 /** Returns the license of a POM, or that of its nearest parent with one. @param parentOf returns undefined for a POM that is missing */
@@ -139,9 +157,15 @@ export async function inheritedLicense(
   parentOf: (parent: Coordinates) => Promise<Pom | undefined>,
 ): Promise<string | undefined> {
   let current: Pom | undefined = pom
-  for (let read = 0; read < POM_LIMITS.parentsMax; read++) {
-    if (current?.parent === undefined || current.license !== undefined) break
+  const seen = new Set<string>()
+  let readBytes = 0
+  while (current?.parent !== undefined && current.license === undefined) {
+    const { groupId, artifactId, version } = current.parent
+    const name = `${groupId}:${artifactId}:${version}`
+    if (seen.has(name) || seen.size >= POM_LIMITS.parentsMax || readBytes >= POM_LIMITS.parentsBytesMax) break
+    seen.add(name)
     current = await parentOf(current.parent)
+    readBytes += current?.sizeBytes ?? 0
   }
   return current?.license
 }
