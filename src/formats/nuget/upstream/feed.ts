@@ -58,18 +58,31 @@ export async function readServiceIndex(
   return { registrations, content: addressOf(['PackageBaseAddress/3.0.0']), search: addressOf(SEARCH) }
 }
 
+/** Is told the sizes of an answer before that is parsed, and throws to refuse it. */
+export type SizeCheck = (receivedBytes: number, unpackedBytes: number) => void
+
 /** @returns undefined if the feed has nothing there @throws UPSTREAM_FAILED */
-export function fetchJson({ upstream, get }: DocumentRequests, url: string): Promise<Table | undefined> {
-  return get(url, JSON_HEADERS, (response) => readJson(upstream, response, new URL(url).pathname))
+export function fetchJson(
+  { upstream, get }: DocumentRequests,
+  url: string,
+  check?: SizeCheck,
+): Promise<Table | undefined> {
+  return get(url, JSON_HEADERS, (response) => readJson(upstream, response, new URL(url).pathname, check))
 }
 
-async function readJson(upstream: ReachedUpstream, response: UpstreamResponse, what: string): Promise<Table> {
+async function readJson(
+  upstream: ReachedUpstream,
+  response: UpstreamResponse,
+  what: string,
+  check?: SizeCheck,
+): Promise<Table> {
   if (response.status !== 200) throw unexpectedStatus(upstream, what, response.status)
   const body = await readBody(upstream, response, JSON_BYTES_MAX)
   try {
     // Static feeds keep their files compressed, and some do not say so.
     const isGzip = body[0] === 0x1f && body[1] === 0x8b
     const bytes = isGzip ? await promisify(gunzip)(body, { maxOutputLength: JSON_BYTES_MAX }) : body
+    check?.(body.length, bytes.length)
     const exceeded = exceededJsonLimit(bytes, JSON_LIMITS)
     if (exceeded !== undefined) throw new Error(`it ${exceeded}`)
     return asTable(JSON.parse(new TextDecoder().decode(bytes))) ?? {}
