@@ -1,6 +1,8 @@
+import type { KeyId } from '../model/metadata.js'
 import type { AccessContext } from './access-store.js'
 import { type KeyHolder, roleOfAccount } from './authority.js'
 import type { JsonFields } from './json-fields.js'
+import { rolesOf } from './people/membership.js'
 
 /** What a token can do beyond its role, or cannot do in spite of it. Only the token of a service account has the first two. */
 export interface TokenAbilities {
@@ -33,4 +35,13 @@ export function readAbilities(fields: JsonFields): TokenAbilities {
 export function isScanner(context: AccessContext, holder: Omit<KeyHolder, 'keyId'>): boolean {
   const token = holder.key?.token
   return token === undefined ? roleOfAccount(context, holder, {}) === 'admin' : token.scan === true
+}
+
+/** Whether what a key has pushed counts as a scanner's. The key may have expired since. A registry without an admin has no rights. */
+export function isScannerKey(context: AccessContext, keyId: KeyId): boolean {
+  const { book } = context
+  const key = book.key(keyId)
+  const account = key?.account && book.account(key.account)
+  const roles = account === undefined ? [] : rolesOf(context, account)
+  return book.settings === undefined || isScanner(context, { key, account, roles })
 }

@@ -1,5 +1,7 @@
 import { LRUCache } from 'lru-cache'
+import { isScannerKey } from '../../access/token-abilities.js'
 import type { Digest } from '../../model/content-hash.js'
+import { groupBy } from '../../model/group-by.js'
 import type { ImageManifest, TaggedImage } from '../../model/image.js'
 import type { ImageTag, RepositoryRef } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
@@ -19,6 +21,9 @@ const CACHED_PARENTS_MAX = 10_000
 
 /** How the manifests of a repository refer to each other. It leaves out those that were taken down, or that a stolen key pushed. */
 export interface Relations {
+  readonly ref: RepositoryRef
+  /** Whether a key that has pushed here has the right to scan. */
+  isScanner(keyId: KeyId): boolean
   manifest(digest: Digest): ImageManifest | undefined
   referrers(subject: Digest): Promise<readonly ImageManifest[]>
   /** The tags under which cosign keeps what is about a manifest. */
@@ -63,7 +68,11 @@ export async function attachmentsOf(
     for (const { digest, subject } of (await roles.of(index.digest)).attestations)
       if (subject === image.digest) add(relations.manifest(digest), subject, index.keyId)
   found.sort((one, other) => other.manifest.pushedIndex - one.manifest.pushedIndex)
-  return found.slice(0, RELATIVES_MAX.attachments)
+  if (found.length <= RELATIVES_MAX.attachments) return found
+  // Scanners and publishers each have the whole limit, so that neither displaces the other.
+  const bySender = groupBy(found, ({ manifest }) => relations.isScanner(manifest.keyId))
+  const kept = new Set([...bySender.values()].flatMap((each) => each.slice(0, RELATIVES_MAX.attachments)))
+  return found.filter((each) => kept.has(each))
 }
 
 /** All rows of a repository in memory, for work on each of its images. It needs no view once it is read. */
@@ -73,13 +82,19 @@ export class WholeRepository implements Relations {
   readonly #parents = new Map<Digest, ImageManifest[]>()
   readonly #tags = new Map<Digest, ImageTag[]>()
   readonly #tagsAbout = new Map<Digest, TaggedImage[]>()
+  readonly #scanners = new Map<KeyId, boolean>()
+
+  private constructor(readonly ref: RepositoryRef) {}
 
   static async read(view: StateView, ref: RepositoryRef, work: LongWork): Promise<WholeRepository> {
-    const whole = new WholeRepository()
+    const whole = new WholeRepository(ref)
+    const facts = view.accessFacts()
     for await (const manifest of view.images.allManifests(ref)) {
       await work.step()
       if (manifestRefusal(view, ref, manifest) !== undefined) continue
       whole.manifests.set(manifest.digest, manifest)
+      const { keyId } = manifest
+      if (!whole.#scanners.has(keyId)) whole.#scanners.set(keyId, isScannerKey(facts, keyId))
       if (manifest.subject !== undefined) append(whole.#referrers, manifest.subject, manifest)
       for (const child of manifest.manifests) append(whole.#parents, child, manifest)
     }
@@ -91,6 +106,10 @@ export class WholeRepository implements Relations {
       else append(whole.#tagsAbout, subject, row)
     }
     return whole
+  }
+
+  isScanner(keyId: KeyId): boolean {
+    return this.#scanners.get(keyId) === true
   }
 
   manifest(digest: Digest): ImageManifest | undefined {
@@ -131,6 +150,8 @@ export class RelationFinder {
       return row && manifestRefusal(view, ref, row) === undefined ? row : undefined
     }
     return {
+      ref,
+      isScanner: (keyId) => isScannerKey(view.accessFacts(), keyId),
       manifest,
       referrers: async (subject) => {
         const digests = await view.images.referrers(ref, subject, undefined, LIMITS.pageEntriesMax)

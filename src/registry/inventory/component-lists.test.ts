@@ -12,6 +12,9 @@ import {
   SBOM_LIBRARY,
 } from './component-lists.js'
 
+const publisherOf = (namespace: string) => ({ namespace, isScanner: false })
+const scannerOf = (namespace: string) => ({ namespace, isScanner: true })
+
 function newLists(limits: object) {
   const stored = new Map<string, Buffer>()
   const blobs = {
@@ -19,12 +22,12 @@ function newLists(limits: object) {
   } as unknown as ComponentListParts['blobs']
   const thread = new SideThread(SBOM_FUNCTIONS, SBOM_LIBRARY)
   const lists = new ComponentLists({ blobs, thread, limits: { ...INVENTORY_LIMITS, ...limits } })
-  const read = (names: string[], padding = '') => {
+  const read = (names: string[], share = publisherOf('acme'), padding = '') => {
     const { sha256, bytes } = blobOf(
       JSON.stringify(cycloneDxOf(names.map((name) => `pkg:npm/${name}@1.0.0`))) + padding,
     )
     stored.set(sha256, bytes)
-    return lists.of({ digest: sha256, sizeBytes: bytes.length })
+    return lists.of({ digest: sha256, sizeBytes: bytes.length }, share)
   }
   return { lists, read, [Symbol.asyncDispose]: () => thread[Symbol.asyncDispose]() }
 }
@@ -43,9 +46,36 @@ test.each([{ componentsMax: 2 }, { entriesMax: 3 }, { componentCharactersMax: 30
 
 test('a large SBOM is read on the side thread, and one above the limit not at all', async () => {
   await using made = newLists({})
-  const [large, small] = [await made.read(['a'], ' '.repeat(300_000)), await made.read(['a'])]
+  const [large, small] = [await made.read(['a'], undefined, ' '.repeat(300_000)), await made.read(['a'])]
   expect(large.components[0]).toBe(small.components[0])
   expect(large.components).toMatchObject([{ name: 'a' }])
-  const tooLarge = await made.lists.of({ digest: blobOf('').sha256, sizeBytes: SBOM_LIMITS.bytesMax + 1 })
+  const tooLarge = await made.lists.of(
+    { digest: blobOf('').sha256, sizeBytes: SBOM_LIMITS.bytesMax + 1 },
+    publisherOf('acme'),
+  )
   expect(tooLarge.problem).toMatch(/the limit is 33554432/)
+})
+
+test.each([publisherOf, scannerOf])(
+  'a namespace that has filled the memory gives half of it to another one',
+  async (shareOf) => {
+    await using made = newLists({ componentsMax: 4 })
+    const lists = []
+    for (const namespace of ['labs', 'acme'])
+      for (const number of [1, 2, 3, 4]) lists.push(await made.read([namespace + number], shareOf(namespace)))
+    const held = lists.flatMap(({ components }) => components.map(({ name }) => name))
+    expect(held).toEqual(['labs1', 'labs2', 'acme1', 'acme2'])
+    expect(lists.filter(({ problem }) => problem?.includes('does not fit'))).toHaveLength(4)
+  },
+)
+
+test("a scanner's SBOM displaces a publisher's, and is displaced by none, also if a publisher had the same one", async () => {
+  await using made = newLists({ componentsMax: 4 })
+  const copied = await made.read(['a', 'b', 'c'], publisherOf('labs'))
+  const small = await made.read(['d'], publisherOf('shop'))
+  expect(await made.read(['a', 'b', 'c'], scannerOf('acme'))).toBe(copied)
+  expect((await made.read(['e'], scannerOf('acme'))).components).toHaveLength(1)
+  expect(small.problem).toMatch(/does not fit/)
+  expect((await made.read(['f'], publisherOf('other'))).problem).toMatch(/does not fit/)
+  expect(copied.components).toHaveLength(3)
 })

@@ -5,6 +5,7 @@ import { type Component, readPackageUrl } from '../../model/package-url.js'
 import type { SideThread } from '../../runtime/side-thread.js'
 import type { RegistryContext } from '../context.js'
 import { readWhole } from '../image/manifest-bytes.js'
+import { type Share, toEvict } from './memory-shares.js'
 
 export const SBOM_FUNCTIONS = { readSbom }
 export const SBOM_LIBRARY = { exceededJsonLimit }
@@ -21,12 +22,20 @@ export const INVENTORY_LIMITS = {
 /** A smaller SBOM is read on the main thread. */
 const SIDE_THREAD_BYTES_MIN = 256 * 1024
 
-/** The components of one SBOM. */
+/** The components of one SBOM. If it is evicted, it loses them and gets a problem. */
 export interface ComponentList {
   readonly components: readonly Component[]
   /** Why it could not be read: the end of a sentence. */
   readonly problem?: string | undefined
 }
+
+/** A list in memory, with the fields of `Charged`. */
+interface HeldList extends ComponentList {
+  share: Share
+  cost: number
+}
+
+const NO_ROOM = 'does not fit into the memory that a node has for all SBOMs'
 
 export interface ComponentListParts extends Pick<RegistryContext, 'blobs'> {
   readonly thread: SideThread<typeof SBOM_FUNCTIONS>
@@ -35,7 +44,7 @@ export interface ComponentListParts extends Pick<RegistryContext, 'blobs'> {
 
 /** The SBOMs that this node has read, by their digest. Lists share their components, so an entry takes eight bytes. */
 export class ComponentLists {
-  #lists = new Map<Digest, ComponentList>()
+  #lists = new Map<Digest, HeldList>()
   /** By package URL. */
   #components = new Map<string, Component>()
   #characters = 0
@@ -46,13 +55,16 @@ export class ComponentLists {
   constructor(private readonly parts: ComponentListParts) {}
 
   /** The blob must be one of the repository. @throws BLOB_NOT_FOUND, BLOB_CORRUPT, UNREACHABLE */
-  async of(blob: { readonly digest: Digest; readonly sizeBytes: number }): Promise<ComponentList> {
+  async of(
+    blob: { readonly digest: Digest; readonly sizeBytes: number },
+    share: Share,
+  ): Promise<ComponentList> {
     if (blob.sizeBytes === 0) return unread('is empty')
     if (blob.sizeBytes > SBOM_LIMITS.bytesMax)
       return unread(`has ${blob.sizeBytes} bytes, the limit is ${SBOM_LIMITS.bytesMax}`)
-    const known = this.#lists.get(blob.digest)
+    const known = this.#cached(blob.digest, share)
     if (known !== undefined) return known
-    const read = this.#reading.then(() => this.#lists.get(blob.digest) ?? this.#read(blob.digest))
+    const read = this.#reading.then(() => this.#cached(blob.digest, share) ?? this.#read(blob.digest, share))
     this.#reading = read.catch(() => {})
     return read
   }
@@ -61,22 +73,78 @@ export class ComponentLists {
   keepOnly(wanted: ReadonlySet<ComponentList>): void {
     const kept = [...this.#lists].filter(([, list]) => wanted.has(list))
     if (kept.length === this.#lists.size) return
-    const used = new Set<Component>()
-    for (const [, list] of kept) for (const component of list.components) used.add(component)
+    const unclaimed = new Map<Component, string>()
+    for (const [url, component] of this.#components) unclaimed.set(component, url)
     this.#lists = new Map(kept)
-    this.#components = new Map([...this.#components].filter(([, component]) => used.has(component)))
-    this.#characters = [...this.#components.keys()].reduce((sum, url) => sum + url.length, 0)
-    this.#entries = kept.reduce((sum, [, list]) => sum + list.components.length, 0)
+    this.#components = new Map()
+    this.#characters = 0
+    this.#entries = 0
+    for (const [, list] of kept) {
+      // A component counts for the first list that has it.
+      const added: string[] = []
+      for (const component of list.components) {
+        const url = unclaimed.get(component)
+        if (url === undefined) continue
+        unclaimed.delete(component)
+        this.#components.set(url, component)
+        added.push(url)
+      }
+      this.#characters += lengthOf(added)
+      this.#entries += list.components.length
+      list.cost = this.#costOf(list.components.length, added)
+    }
   }
 
-  async #read(digest: Digest): Promise<ComponentList> {
+  #cached(digest: Digest, share: Share): ComponentList | undefined {
+    const list = this.#lists.get(digest)
+    // A publisher may have attached the same bytes first.
+    if (list !== undefined && share.isScanner && !list.share.isScanner) list.share = share
+    return list
+  }
+
+  async #read(digest: Digest, share: Share): Promise<ComponentList> {
     const content = await this.#parse(await readWhole(this.parts, digest))
+    const urls = 'packageUrls' in content ? content.packageUrls : []
     // That is not remembered, because there may be room later.
-    if ('packageUrls' in content && !this.#hasRoomFor(content.packageUrls))
-      return unread('does not fit into the memory that a node has for all SBOMs')
-    const list = 'problem' in content ? unread(content.problem) : this.#listOf(content.packageUrls)
+    if (!this.#makeRoom(urls, share)) return unread(NO_ROOM)
+    const cost = this.#costOf(urls.length, this.#unknown(urls))
+    const read = 'problem' in content ? unread(content.problem) : this.#listOf(urls)
+    const list = { ...read, share, cost }
     this.#lists.set(digest, list)
     return list
+  }
+
+  /** Evicts what has to give way. Returns whether the components fit then. */
+  #makeRoom(urls: readonly string[], share: Share): boolean {
+    while (!this.#hasRoomFor(urls)) {
+      const held = [...this.#lists.values()]
+      const cost = this.#costOf(urls.length, this.#unknown(urls))
+      const evicted = new Set(
+        toEvict(
+          held.filter((each) => each.cost > 0),
+          { share, cost },
+        ),
+      )
+      if (evicted.size === 0) return false
+      // Images still refer to these lists. They must let go of the components, and say why they have none.
+      for (const list of evicted) Object.assign(list, unread(NO_ROOM))
+      this.keepOnly(new Set(held.filter((each) => !evicted.has(each))))
+    }
+    return true
+  }
+
+  #unknown(urls: readonly string[]): string[] {
+    return urls.filter((url) => !this.#components.has(url))
+  }
+
+  /** Returns the largest part of a limit that a list takes. @param added the package URLs that no other list has brought */
+  #costOf(entries: number, added: readonly string[]): number {
+    const { limits = INVENTORY_LIMITS } = this.parts
+    return Math.max(
+      entries / limits.entriesMax,
+      added.length / limits.componentsMax,
+      lengthOf(added) / limits.componentCharactersMax,
+    )
   }
 
   #parse(bytes: Uint8Array): Promise<SbomContent> {
@@ -90,11 +158,11 @@ export class ComponentLists {
 
   #hasRoomFor(urls: readonly string[]): boolean {
     const { limits = INVENTORY_LIMITS } = this.parts
-    const added = urls.filter((url) => !this.#components.has(url))
+    const added = this.#unknown(urls)
     return (
       this.#entries + urls.length <= limits.entriesMax &&
       this.#components.size + added.length <= limits.componentsMax &&
-      added.reduce((sum, url) => sum + url.length, this.#characters) <= limits.componentCharactersMax
+      this.#characters + lengthOf(added) <= limits.componentCharactersMax
     )
   }
 
@@ -116,6 +184,10 @@ export class ComponentLists {
     this.#characters += url.length
     return component
   }
+}
+
+function lengthOf(texts: readonly string[]): number {
+  return texts.reduce((sum, text) => sum + text.length, 0)
 }
 
 export function unread(problem: string): ComponentList {

@@ -1,9 +1,8 @@
 import { holderOf, publishes } from '../../access/authority.js'
 import { displayNamespace } from '../../access/display-name.js'
-import { rolesOf } from '../../access/people/membership.js'
 import { EVERYWHERE } from '../../access/policy-scope.js'
 import { hasPullRules, needsScan, type PullRules } from '../../access/pull-rules.js'
-import { isScanner } from '../../access/token-abilities.js'
+import { isScanner, isScannerKey } from '../../access/token-abilities.js'
 import { signsImage } from '../../formats/oci/archive/cosign.js'
 import { SEVERITIES } from '../../model/advisory.js'
 import { counted } from '../../model/count.js'
@@ -151,12 +150,7 @@ export class ImageChecks {
   #isScanner(keyId: KeyId): boolean {
     const known = this.#scanners.get(keyId)
     if (known !== undefined) return known
-    const facts = this.view.accessFacts(this.nowMs)
-    const key = facts.book.key(keyId)
-    const account = key?.account && facts.book.account(key.account)
-    const roles = account === undefined ? [] : rolesOf(facts, account)
-    // A registry without an admin has no rights.
-    const found = facts.book.settings === undefined || isScanner(facts, { key, account, roles })
+    const found = isScannerKey(this.view.accessFacts(this.nowMs), keyId)
     this.#scanners.set(keyId, found)
     return found
   }

@@ -123,10 +123,10 @@ export class Inventory implements AsyncDisposable {
 
   /** Reads the SBOMs of one image, as the view has them. @throws as `ManifestRoles.of` */
   async sbomsOf(relations: Relations, image: ImageManifest): Promise<AttachedSbom[]> {
-    return this.#sbomsIn(await attachmentsOf(relations, this.roles, image))
+    return this.#sbomsIn(relations, await attachmentsOf(relations, this.roles, image))
   }
 
-  async #sbomsIn(attachments: readonly Attachment[]): Promise<AttachedSbom[]> {
+  async #sbomsIn(relations: Relations, attachments: readonly Attachment[]): Promise<AttachedSbom[]> {
     const found: AttachedSbom[] = []
     const counts = new Map<KeyId, number>()
     for (const { manifest, keyIds } of attachments) {
@@ -137,8 +137,9 @@ export class Inventory implements AsyncDisposable {
         manifest.blobs.includes(digest),
       )
       if (layers.length > 0) counts.set(manifest.keyId, count + 1)
+      const share = { namespace: relations.ref.namespace, isScanner: relations.isScanner(manifest.keyId) }
       for (const layer of layers)
-        found.push({ digest: manifest.digest, keyIds, list: await this.#lists.of(layer) })
+        found.push({ digest: manifest.digest, keyIds, list: await this.#lists.of(layer, share) })
     }
     return found
   }
@@ -196,7 +197,7 @@ export class Inventory implements AsyncDisposable {
         if (await this.roles.isImage(digest))
           images.push({ ...image, sboms: await this.sbomsOf(whole, manifest) })
         if (subject !== undefined && isCachedSboms(ref))
-          for (const sbom of await this.#sbomsIn([{ manifest, subject, keyIds: [keyId] }]))
+          for (const sbom of await this.#sbomsIn(whole, [{ manifest, subject, keyIds: [keyId] }]))
             append(sboms, subject, sbom)
       } catch (error) {
         if (!(error instanceof MarketplaceError)) throw error
