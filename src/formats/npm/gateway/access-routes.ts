@@ -28,7 +28,7 @@ export function accessRoutes(app: FastifyInstance, parts: GatewayParts): void {
   app.get<Named>('/-/package/:name/visibility', async (request) => {
     const { client } = parts.callerOf(request)
     const { restricted = false } = await client.getPackage(parseNpmName(request.params.name))
-    return { public: !restricted && (await client.access.whoAmI()).mode !== 'private' }
+    return { public: !restricted && parts.stateOf(request).grant?.mode !== 'private' }
   })
 
   app.get<Named>('/-/package/:name/collaborators', async (request) => {
