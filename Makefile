@@ -1,7 +1,7 @@
 # Everything installs and builds what it needs first. `make help` lists the targets.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help start reference check build native cluster stop demo examples test test-unit test-long fuzz pages verify simulate mutants check-history bench profile clean reset lint kill-test rolling-restart rolling-upgrade rolling-tls grow-and-shrink clients settings issuers python maven go nuget inventory leave images upstream tools image chart kubernetes chaos mirrors pods power-cut monitoring transparency moving backends release first-hour proxies compose
+.PHONY: help start reference check build native cluster stop demo examples test test-unit test-long fuzz pages verify simulate access-model mutants check-history bench profile clean reset lint kill-test rolling-restart rolling-upgrade rolling-tls grow-and-shrink clients settings issuers python maven go nuget inventory leave images upstream tools image chart kubernetes chaos mirrors pods power-cut monitoring transparency moving backends release first-hour proxies compose
 
 SEEDS ?= 100
 SEED_FROM ?= 1
@@ -127,6 +127,9 @@ endif
 
 check-history: .build/.stamp ## HISTORY=file: whether a recorded history (one JSON object a line) is linearizable
 	@node .build/test/history/main.js $(HISTORY)
+
+access-model: build .build/.stamp ## compare who may read and write with a model, in HISTORIES=2000 random histories; other ones each time, or those from SEED=n on
+	@node --max-semi-space-size=64 .build/test/access-model/main.js $(or $(HISTORIES),2000) $(SEED)
 
 mutants: native .build/.stamp ## plant each deliberate fault in turn (FOLDERS=src/raft: those there; PART=1/3: every third); each must be caught
 	@PART=$(PART) FOLDERS='$(FOLDERS)' node test/mutants/main.mjs

@@ -13,6 +13,7 @@ for (const name of Object.keys(process.env)) if (name.startsWith('GIT_')) delete
 const isQuick = process.env.QUICK_TESTS === '1'
 /** These replace the tracer, the clock or the file system calls of their process, or count its open handles or uncaught errors. */
 const ISOLATED = [
+  'test/access-model/access-model.test.ts',
   'test/integration/tracing.test.ts',
   'test/integration/tracing-trouble.test.ts',
   'test/integration/odd-answers.test.ts',

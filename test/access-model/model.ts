@@ -29,7 +29,7 @@ export interface Credential {
 
 export interface Link {
   /** It is absent after `unlink`. */
-  readonly namespace?: string
+  readonly namespace: string | undefined
   /** Tokens from before this step do not reach the prefix. */
   readonly tokensFromStep: number
 }
@@ -39,11 +39,14 @@ export class World {
   hour = 0
   step = 0
   grants: Grant[] = []
+  readonly accounts = new Set<string>()
   readonly teams = new Map<string, Set<string>>()
   readonly credentials = new Map<string, Credential>()
   readonly links = new Map<string, Link>()
   readonly restricted = new Set<string>()
   readonly packages = new Set<string>()
+  /** Packages that were deleted. Nothing more is asked about them. */
+  readonly removed = new Set<string>()
   /** The credential that owns a namespace or a package by key. */
   readonly owners = new Map<string, string>()
 }
@@ -60,8 +63,16 @@ const PREFIXES: Readonly<Record<string, { separator: string; coversItself: boole
   nuget: { separator: '.', coversItself: true },
 }
 
+const cachedPrefixes = new Map<string, readonly string[]>()
+
 /** Returns the prefixes that cover a name or a prefix, the longest first. */
-export function prefixesOf(name: string): string[] {
+export function prefixesOf(name: string): readonly string[] {
+  const prefixes = cachedPrefixes.get(name) ?? splitIntoPrefixes(name)
+  cachedPrefixes.set(name, prefixes)
+  return prefixes
+}
+
+function splitIntoPrefixes(name: string): string[] {
   const [format = '', path = ''] = name.split(':')
   const rule = PREFIXES[format]
   if (rule === undefined) return []
@@ -133,7 +144,9 @@ function grantsOf(world: World, account: string | undefined): Grant[] {
 }
 
 function gives(roles: readonly ScopedRole[], needed: Role, scopes: readonly string[]): boolean {
-  return roles.some(({ role, scope }) => ROLES.indexOf(role) >= ROLES.indexOf(needed) && scopes.includes(scope))
+  return roles.some(
+    ({ role, scope }) => ROLES.indexOf(role) >= ROLES.indexOf(needed) && scopes.includes(scope),
+  )
 }
 
 function accountHas(world: World, { account }: Credential, needed: Role, scopes: readonly string[]): boolean {
@@ -149,9 +162,20 @@ function tokenAllows(world: World, { limits, madeAtStep }: Credential, needed: R
   return gives(limits, needed, scopes)
 }
 
+export function isAdmin(world: World, caller: string): boolean {
+  const credential = validCredential(world, caller)
+  return (
+    credential !== undefined && credential.limits === undefined && accountHas(world, credential, 'admin', [])
+  )
+}
+
+export function hasRole(world: World, caller: string): boolean {
+  return grantsOf(world, validCredential(world, caller)?.account).length > 0
+}
+
 /** Any role in any scope reads a private registry. */
 export function mayEnter(world: World, caller: string): boolean {
-  return world.mode !== 'private' || grantsOf(world, validCredential(world, caller)?.account).length > 0
+  return world.mode !== 'private' || hasRole(world, caller)
 }
 
 export function mayRead(world: World, caller: string, name: string): boolean {
@@ -168,7 +192,9 @@ export function ownedScopeOf(name: string): string {
 }
 
 export function isFree(world: World, name: string): boolean {
-  if (world.mode !== 'open' || world.packages.has(name) || world.owners.has(ownedScopeOf(name))) return false
+  if (world.mode !== 'open' || scopesInsideRestriction(world, name) !== undefined) return false
+  if (world.owners.has(ownedScopeOf(name))) return false
+  if ([...world.packages].some((each) => ownedScopeOf(each) === ownedScopeOf(name))) return false
   const namespace = namespaceOf(world, name)
   return namespace === undefined || ![...world.links.values()].some((link) => link.namespace === namespace)
 }
@@ -184,8 +210,23 @@ export function mayPublish(world: World, caller: string, name: string): boolean 
   const credential = validCredential(world, caller)
   if (credential === undefined || !mayRead(world, caller, name)) return false
   if (!tokenAllows(world, credential, 'publisher', name)) return false
-  if (isFree(world, name) || ownsByKey(world, caller, name)) return true
-  // A package with its own owners takes no publisher from its namespace.
-  const scopes = world.owners.has(name) ? [name] : (scopesInsideRestriction(world, name) ?? scopesOf(world, name))
-  return accountHas(world, credential, 'publisher', scopes)
+  return isFree(world, name) || ownsByKey(world, caller, name) || publishesByRole(world, credential, name)
+}
+
+function publishesByRole(world: World, credential: Credential, name: string): boolean {
+  const scopes = scopesInsideRestriction(world, name) ?? scopesOf(world, name)
+  // A package with its own owners takes no publisher from its namespace. Crates are stored in one namespace.
+  const counted = world.owners.has(name) ? scopes.filter((scope) => scope !== 'cargo:*') : scopes
+  return accountHas(world, credential, 'publisher', counted)
+}
+
+/** Outside the mode `open`, an owner by key uploads only if it is a publisher somewhere. The model leaves its other writes undecided. */
+export function isWriteDecided(world: World, caller: string, name: string): boolean {
+  const credential = validCredential(world, caller)
+  if (credential === undefined || world.mode === 'open' || !mayPublish(world, caller, name)) return true
+  if (publishesByRole(world, credential, name)) return true
+  return (
+    credential.limits === undefined &&
+    grantsOf(world, credential.account).some(({ role }) => role !== 'reader')
+  )
 }

@@ -132,6 +132,14 @@ export const CHECKS: readonly Check[] = [
   },
 
   // The other suites of `make test-long`.
+  {
+    name: 'access-model',
+    proves: 'in random histories, a gateway lets read and write whom a model of the manual does',
+    command: 'make access-model HISTORIES=300 SEED=1',
+    needs: [],
+    seconds: 300,
+    guards: [...FORMATS, 'src/access', 'src/api', 'src/search', 'console', 'test/access-model'],
+  },
   suite('formats', {
     needs: ['wget'],
     seconds: 170,

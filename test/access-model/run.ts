@@ -1,0 +1,139 @@
+// Plays a history against the registry and the model, and shrinks one in which they disagree.
+import { ADMIN, applyChange, isPossible, newWorld } from './changes.js'
+import type { Coverage } from './coverage.js'
+import { formatOf, type Sample, sampleOf } from './formats.js'
+import { formatStep, type Step } from './history.js'
+import type { ProbeContext, Send } from './probe.js'
+import { applyQuestion, disagreementOf, isAskable, leakOf, type Question, wasAllowed } from './question.js'
+import { type Pages, Registry } from './registry.js'
+import { type Answer, oldPathOf, requestOf } from './requests.js'
+
+export interface Failure {
+  /** The last one has failed. */
+  readonly steps: readonly Step[]
+  readonly error: Error
+}
+
+function wrongAnswer(message: string, { status, body }: Answer): Error {
+  return new Error(message, { cause: `${status} ${body.replace(/^.*<main/s, '<main').slice(0, 1_500)}` })
+}
+
+/** Plays steps in a new registry. It skips those that need a step which shrinking has left out. */
+export async function play(
+  steps: readonly Step[],
+  pages: Pages,
+  coverage?: Coverage,
+): Promise<Failure | undefined> {
+  await using registry = await Registry.start(pages)
+  const player = new Player(registry, coverage)
+  for (const [at, step] of steps.entries()) {
+    try {
+      await player.play(step)
+    } catch (error) {
+      return { steps: steps.slice(0, at + 1), error: error as Error }
+    }
+  }
+  return undefined
+}
+
+class Player {
+  readonly #world = newWorld()
+  /** The first version of each name. */
+  readonly #samples = new Map<string, Sample>()
+  #versions = 0
+  #isSearchBehind = false
+
+  constructor(
+    private readonly registry: Registry,
+    private readonly coverage: Coverage | undefined,
+  ) {}
+
+  async play(step: Step): Promise<void> {
+    if (step.do === 'restart the gateway') return this.registry.restartGateway()
+    if (step.do === 'ask') return isAskable(this.#world, step) ? this.#ask(step) : undefined
+    if (!isPossible(this.#world, step)) return
+    await this.registry.change(step)
+    applyChange(this.#world, step)
+    this.coverage?.count(`change: ${step.do}`)
+  }
+
+  async #ask(question: Question): Promise<void> {
+    const { probe } = question
+    if (this.#isSearchBehind && /search|\/crates \(/i.test(probe.id)) {
+      await this.registry.commitSearch()
+      this.#isSearchBehind = false
+    }
+    const sample = await this.#sampleFor(question)
+    const context = this.#contextOf(question, sample)
+    const answer = await (probe.run?.(context) ?? context.ask())
+    const disagreement = disagreementOf(this.#world, question, sample, answer)
+    if (disagreement !== undefined) throw wrongAnswer(disagreement, answer)
+    const allowed = wasAllowed(question, sample, answer)
+    this.coverage?.countAnswer(this.#world, question, allowed)
+    applyQuestion(this.#world, question)
+    if (probe.kind === 'change' || (probe.kind === 'publish' && allowed)) this.#isSearchBehind = true
+  }
+
+  async #sampleFor({ probe, name }: Question): Promise<Sample> {
+    if (probe.kind === 'publish' && this.#world.packages.has(name)) return sampleOf(name, ++this.#versions)
+    const sample = this.#samples.get(name) ?? (await sampleOf(name, 0))
+    this.#samples.set(name, sample)
+    return sample
+  }
+
+  #contextOf({ caller, probe, name, atOldAddress }: Question, sample: Sample): ProbeContext {
+    const asCaller: Send = async (route, details) => {
+      const request = requestOf(route, sample, details)
+      const oldPath = atOldAddress ? oldPathOf(formatOf(name), request.path) : undefined
+      if (oldPath !== undefined) {
+        await this.registry.addOldAddress(formatOf(name))
+        this.coverage?.count(`old address: ${formatOf(name)}`)
+      }
+      const answer = await this.registry.send(
+        caller,
+        { ...request, path: oldPath ?? request.path },
+        probe.rule.isPage,
+      )
+      // A compressed upload names its package too.
+      const sent = `${request.path} ${request.body} ${probe.kind === 'publish' ? name : ''}`
+      const leak = leakOf(this.#world, caller, this.#samples.values(), sent, answer)
+      if (leak !== undefined)
+        throw wrongAnswer(`the answer tells of ${leak}, which the caller may not read`, answer)
+      return answer
+    }
+    const asAdmin: Send = async (route, details) => {
+      const answer = await this.registry.send(ADMIN, requestOf(route, sample, details))
+      if (answer.status >= 400) throw wrongAnswer(`the registry refuses ${route} to the admin`, answer)
+      return answer
+    }
+    return { sample, asCaller, asAdmin, ask: (details) => asCaller(probe.route, details) }
+  }
+}
+
+/** Leaves out ever smaller runs of steps, as long as the history still fails with the same message. */
+export async function shrink(
+  failure: Failure,
+  replay: (steps: readonly Step[]) => Promise<Failure | undefined>,
+): Promise<Failure> {
+  let shortest = failure
+  const tryOnly = async (isKept: (step: Step, at: number) => boolean) => {
+    const last = shortest.steps.length - 1
+    const found = await replay(shortest.steps.filter((step, at) => at === last || isKept(step, at)))
+    if (found?.error.message === failure.error.message) shortest = found
+  }
+  // Most failures need no earlier read.
+  await tryOnly((step) => step.do !== 'ask' || step.probe.kind === 'publish')
+  for (let size = Math.ceil(shortest.steps.length / 4); size >= 1; size = Math.floor(size / 2))
+    for (let end = shortest.steps.length - 1; end > 0; end -= size)
+      await tryOnly((_, at) => at < end - size || at >= end)
+  return shortest
+}
+
+export function formatFailure(seed: number, { steps, error }: Failure): string {
+  return [
+    `seed ${seed}: ${error.message}`,
+    ...steps.map((step, at) => `  ${at + 1}. ${formatStep(step)}`),
+    `  ${error.cause ?? error.stack}`,
+    `Replay it with: make access-model SEED=${seed} HISTORIES=1`,
+  ].join('\n')
+}
