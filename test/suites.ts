@@ -41,6 +41,7 @@ export const SUITES = {
         'cluster-version',
         'data',
         'gateway',
+        'old-addresses',
         'people',
         'scopes',
         'version',

@@ -127,7 +127,10 @@ export function retentionReaches(
 }
 
 /** Of restricted prefixes within each other, the longest one decides. A linked one is restricted with its namespace. */
-function restrictionOf({ settings }: { readonly settings: LinkSettings | undefined }, scope: AccessScope) {
+export function restrictionOf(
+  { settings }: { readonly settings: LinkSettings | undefined },
+  scope: AccessScope,
+) {
   const restricted = settings?.restricted
   if (restricted === undefined) return undefined
   const link = restrictingLink(settings, scope)

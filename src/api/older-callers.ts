@@ -27,6 +27,11 @@ const NEWEST_NAMES_VERSION = Math.max(
   ...Object.values(FILE_FORMATS).map((format) => format.sinceClusterVersion),
 )
 
+/** Returns the cluster version of the release that a caller says it has; 0 if it names none. */
+export function versionOfCaller(metadata: Pick<Metadata, 'get'>): number {
+  return Number(metadata.get(NAMES_HEADER)[0]) || 0
+}
+
 /** Returns an answer without the list entries with namespaces, prefixes and names that its caller would throw on. The answer itself is not changed. */
 export function readableBy<Response>(
   metadata: Pick<Metadata, 'get'>,
@@ -35,7 +40,7 @@ export function readableBy<Response>(
   visibility?: Visibility,
 ): Response {
   if (NEVER_LISTING.has(method)) return response
-  const version = Number(metadata.get(NAMES_HEADER)[0]) || 0
+  const version = versionOfCaller(metadata)
   if (version >= NEWEST_NAMES_VERSION) return response
   if (method === 'GetTrustChain') checkChain(response as Sent<'GetTrustChainResponse'>, version)
   if (method === 'WhoAmI')

@@ -17,6 +17,7 @@ import { listWrites, type WriteRecord } from '../registry/access/writes.js'
 import type { RegistryContext } from '../registry/context.js'
 import { checkPublisher } from '../registry/publish/admit-version.js'
 import { previewTakedown } from '../registry/takedown/takedown-preview.js'
+import { checkOldAddress } from '../registry/upstream/old-address-check.js'
 import type { TrustServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/TrustService.js'
 import { namedFileToMessage } from '../wire/file-message.js'
 import { required, type Sent } from '../wire/message.js'
@@ -148,7 +149,9 @@ export function trustService(
     }),
     CheckPublisher: unary(api, 'CheckPublisher', async (request, options) => {
       const ref = packageRefFromMessage(request.package, 'package')
-      return { index: await checkPublisher(registry, ref, request.publicKey, options), historyId }
+      const index = await checkPublisher(registry, ref, request.publicKey, options)
+      if (request.oldAddress !== '') await checkOldAddress(registry, request.oldAddress, ref, options)
+      return { index, historyId }
     }),
     IsRevoked: unary(api, 'IsRevoked', async (request, options) => {
       const keyId = keyIdFromMessage(request.keyId, 'key_id')

@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto'
+import type { FastifyRequest } from 'fastify'
 import { type ArchiveContents, readArchive, readmeOf, withManifest } from '../archive/inspect.js'
 import { toMetadata } from '../archive/manifest.js'
 import { warningsBeforePublish } from '../client/hidden-names.js'
@@ -37,33 +38,37 @@ export interface ArchiveToPublish {
  * as is said afterwards, since npm's JSON can have its fields in any order. Neither is inspected unless the caller may publish the package.
  */
 export class ReceivedArchive implements AsyncDisposable {
+  readonly #caller: GatewayCaller
+  readonly #body: StreamedBody
   #held: Uint8Array[] = []
   #upload: ArchiveUpload | undefined
   #contents: ArchiveContents | undefined
   #isPublishing = false
 
   constructor(
-    private readonly caller: GatewayCaller,
+    private readonly request: FastifyRequest,
     private readonly ref: PackageRef,
-    private readonly body: StreamedBody,
-    private readonly parts: Pick<GatewayParts, 'local' | 'logger' | 'changes'>,
-  ) {}
+    private readonly parts: Pick<GatewayParts, 'local' | 'logger' | 'changes' | 'callerOf' | 'stateOf'>,
+  ) {
+    this.#caller = parts.callerOf(request)
+    this.#body = request.body as StreamedBody
+  }
 
   /** Reads the archive to its end. @throws ARCHIVE_INVALID, LIMIT_EXCEEDED, OVERLOADED; every error of the source */
-  async receive(source: AsyncIterable<Uint8Array> = this.body.chunks): Promise<void> {
-    const chunks = await holdIfSmall(source, this.body, GATEWAY_LIMITS.heldArchiveBytesMax)
+  async receive(source: AsyncIterable<Uint8Array> = this.#body.chunks): Promise<void> {
+    const chunks = await holdIfSmall(source, this.#body, GATEWAY_LIMITS.heldArchiveBytesMax)
     if (Array.isArray(chunks)) {
       this.#held = chunks
       return
     }
-    await checkPublishRight(this.caller, this.ref)
-    this.#upload = new ArchiveUpload(this.caller.client, this.parts)
-    this.#contents = await readArchive(this.#upload.send(chunks, this.body.signal))
+    await this.#checkRight()
+    this.#upload = new ArchiveUpload(this.#caller.client, this.parts)
+    this.#contents = await readArchive(this.#upload.send(chunks, this.#body.signal))
   }
 
   /** Says whether the package hides one of an upstream. Call it before {@link publish}. */
   async warningsFor(ref: PackageRef): Promise<string[]> {
-    return this.parts.changes.mayHaveUpstreams ? warningsBeforePublish(this.caller.client, ref) : []
+    return this.parts.changes.mayHaveUpstreams ? warningsBeforePublish(this.#caller.client, ref) : []
   }
 
   /**
@@ -73,10 +78,10 @@ export class ReceivedArchive implements AsyncDisposable {
    */
   async publish(wanted: ArchiveToPublish): Promise<PublishReceipt> {
     const { manager, id, tag, npmManifest, checkFolder, checkDigests } = wanted
-    const { client, requiredSigner } = this.caller
+    const { client, requiredSigner } = this.#caller
     this.#isPublishing = true
     await using upload = this.#upload
-    if (upload === undefined) await checkPublishRight(this.caller, this.ref)
+    if (upload === undefined) await this.#checkRight()
     const bytes = Buffer.concat(this.#held.splice(0))
     const held = contentOf(bytes, hash('sha256', bytes, 'hex') as Digest)
     const contents = this.#contents ?? (await readArchive(held.read(), held.sha256))
@@ -104,6 +109,10 @@ export class ReceivedArchive implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     if (!this.#isPublishing) await this.#upload?.[Symbol.asyncDispose]()
+  }
+
+  #checkRight(): Promise<void> {
+    return checkPublishRight(this.#caller, this.ref, this.parts.stateOf(this.request).oldAddress)
   }
 }
 

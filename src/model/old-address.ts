@@ -1,9 +1,12 @@
 // Apply uses this file, so its results and texts never change.
 import type { PackageManager } from './format.js'
 import type { KeyId } from './metadata.js'
+import type { Namespace } from './package-id.js'
 
 /** The first cluster version with old addresses. */
 export const OLD_ADDRESSES_CLUSTER_VERSION = 5
+/** The first cluster version in which an old address has policies. */
+export const OLD_POLICIES_CLUSTER_VERSION = 6
 
 /** Where Nexus 3 and 2, Artifactory and Gitea have their repositories. No route of a gateway begins with one of these. */
 export const OLD_ROOTS = ['/repository/', '/nexus/', '/content/', '/artifactory/', '/api/packages/'] as const
@@ -21,6 +24,14 @@ export interface OldAddress {
   readonly folder: string
   /** Whether a request without credentials gets 401. Some tools send a password only after that. */
   readonly needsLogin: boolean
+}
+
+/** What an old address keeps of the rules of its repository. */
+export interface OldAddressPolicies {
+  /** Whether every reader of the registry could read the repository. Absent if the address was set without saying so. */
+  readonly readers?: 'all' | 'limited' | undefined
+  /** For limited readers: the restricted scopes into which the address takes publishes. */
+  readonly scopes?: readonly Namespace[] | undefined
 }
 
 /** A key has sent a request to an old address. */

@@ -39,7 +39,7 @@ import {
   WEBHOOK_COMMANDS,
   WITNESS_COMMANDS,
 } from '../../test/state/newest-history.js'
-import { oldAddressCommands } from '../../test/state/old-address-commands.js'
+import { oldAddressCommands, oldPolicyCommands } from '../../test/state/old-address-commands.js'
 import { fileCommands } from '../../test/state/release-file.js'
 import { retentionCommands } from '../../test/state/retention.js'
 import { scopeCommands } from '../../test/state/scope-commands.js'
@@ -282,6 +282,11 @@ describe('golden files of format 1', () => {
       'scopes',
       'scope',
       { 'raise-version-to-6': raise(6), claim: AUDITED_COMMANDS.claim as Command, ...scopeCommands() },
+    ],
+    [
+      'the policies of old addresses',
+      'old-policy',
+      { 'raise-version-to-6': raise(6), claim: AUDITED_COMMANDS.claim as Command, ...oldPolicyCommands() },
     ],
     ['moves', 'move', { 'raise-version-to-4': raise(4), ...MOVE_COMMANDS }],
   ])(

@@ -123,6 +123,7 @@ export const UPSTREAM = {
   quarantine: 16,
   oldAddresses: 17,
   oldAddressUses: 18,
+  oldAddressPolicies: 19,
 } as const
 /** Second byte of the keys in the advisory table; never reused. */
 const ADVISORY = { package: 1, id: 2, import: 3, source: 4, text: 5, alias: 6, index: 7, news: 8 } as const

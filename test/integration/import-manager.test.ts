@@ -1,13 +1,16 @@
 // Moves from mocks of Nexus and Artifactory. Real clients and a real Gitea are in test/moving/leave.mjs.
+
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { OLD_LAYOUTS } from '../../src/archive/file-formats.js'
+import { defined } from '../../src/model/assert.js'
 import { parsePackageId, parsePackageRef } from '../../src/model/package-id.js'
 import { serve } from '../moving/local-server.js'
 import { ADMIN_LOGIN, ManagerMock } from '../moving/manager-mock.js'
 import { FIRST_MS, type Product } from '../moving/old-repository.js'
 import { AdminSite } from './admin-site.js'
-import { crateOf } from './crate-fixture.js'
+import { bodyOf, crateOf } from './crate-fixture.js'
 import { publishBody } from './gateway-fixture.js'
 import { imageOf } from './image-fixture.js'
 import { pathOf, pomOf } from './pom-fixture.js'
@@ -73,6 +76,86 @@ async function addAllFormats(old: ManagerMock) {
   tools.put('large.bin', Buffer.alloc(1_500_000, 7))
   return { npm, tools }
 }
+
+type Request = readonly [path: string, init: RequestInit]
+
+const putOf = (body: string | Uint8Array): RequestInit => ({ method: 'PUT', body: body as BodyInit })
+
+/** For each format: a scope, and the request that publishes a package in it. */
+const PUBLISHES: Record<string, readonly [scope: string, request: () => Request | Promise<Request>]> = {
+  npm: [
+    '@pay',
+    async () => {
+      const { body } = await publishBody('@pay/web', '1.0.0')
+      return [
+        '@pay%2fweb',
+        { ...putOf(JSON.stringify(body)), headers: { 'content-type': 'application/json' } },
+      ]
+    },
+  ],
+  cargo: [
+    'cargo:pay-*',
+    async () => {
+      const body = bodyOf({ name: 'pay-web', vers: '1.0.0' }, await crateOf('pay-web', '1.0.0'))
+      return ['api/v1/crates/new', putOf(body)]
+    },
+  ],
+  pypi: [
+    'pypi:pay-*',
+    () => {
+      const { name, bytes } = wheelOf({ name: 'pay-web', version: '1.0' })
+      const body = new FormData()
+      body.append('content', new Blob([bytes as BlobPart]), name)
+      return ['', { method: 'POST', body }]
+    },
+  ],
+  maven: ['maven:com.pay.*', () => [pathOf('com.pay:web:1', '.jar'), putOf('classes')]],
+  go: [
+    'go:example.com/pay/*',
+    () => ['example.com/pay/web/@v/v1.0.0.zip', putOf(moduleZipOf('example.com/pay/web', 'v1.0.0'))],
+  ],
+  nuget: ['nuget:pay.*', () => ['', pushOf(nupkgOf('Pay.Web', '1.0.0'))]],
+  file: ['file:secret/*', () => ['salaries.csv', putOf('100')]],
+}
+
+test.each(Object.keys(OLD_LAYOUTS))(
+  'an address for %s with limited readers takes a publish only into a restricted scope of its own',
+  async (format) => {
+    const { site, old, move, tokenOf } = await started()
+    const [scope, request] = defined(PUBLISHES[format], `a publish for ${format}`)
+    old.add({ name: 'secret', format, readers: ['jane'] })
+    expect((await move()).json).toMatchObject({ done: true })
+    const authorization = await tokenOf('ci --service --role publisher')
+    await site.command(`access grant ci publisher ${scope}`)
+    const [path, init] = await request()
+    const publish = () => {
+      return site.said(`/repository/secret/${path}`, { ...init, headers: { authorization, ...init.headers } })
+    }
+    const refused = /^403 .*has limited readers.*import addresses \/repository\/secret --restrict/s
+    // Plain files always land in the folder of their address.
+    if (format !== 'file') {
+      expect(await publish()).toMatch(refused)
+      expect((await site.client.people.settings()).restrictedScopes).toEqual([])
+      await site.command(`access restrict ${scope}`)
+      expect(await publish()).toMatch(refused)
+      await site.command(`import addresses /repository/secret --restrict ${scope}`)
+    }
+    await move()
+    expect(await publish()).toMatch(/^20/)
+    await site.command(`access unrestrict ${scope}`)
+    expect(await publish()).toMatch(refused)
+    await site.command('import addresses /repository/secret --unrestrict')
+    expect(await publish()).toMatch(/^20/)
+  },
+)
+
+test('an address gets more scopes than one signed change holds', async () => {
+  const { site, old, moveEdited } = await started()
+  old.add({ name: 'secret', format: 'maven', readers: ['jane'] })
+  const scopes = Array.from({ length: 25 }, (_, at) => `maven:com.team${at}.*`).sort()
+  await moveEdited(({ repositories: [secret] }) => secret.restrict.push(...scopes))
+  expect((await site.command('import addresses')).addresses).toMatchObject([{ readers: 'limited', scopes }])
+})
 
 describe.each(['nexus', 'artifactory'] as const)('from %s', (product) => {
   test('all formats move with their times, and a second run fetches only what is new', async () => {
@@ -204,6 +287,32 @@ describe.each(['nexus', 'artifactory'] as const)('from %s', (product) => {
     const statusOf = async (path: string) =>
       (await site.get(`${old.pathOf('open')}/${path}`, { headers })).status
     expect([await statusOf(secret), await statusOf(pathOf('com.acme:web:1', '.pom'))]).toEqual([404, 200])
+  })
+
+  test('a deploy gains no readers through a group, or in a longer prefix with other readers', async () => {
+    const { site, old, move, tokenOf } = await started(product)
+    const limited = { format: 'maven', readers: ['jane'] }
+    old.add({ name: 'open', format: 'maven' })
+    old.add({ name: 'secret', ...limited }).addMaven(pathOf('com.pay:a:1', '.pom'), pomOf('com.pay:a:1'))
+    const group = { ...limited, kind: 'group', members: ['open', 'secret'] } as const
+    old.add({ name: 'to-secret', ...group, deploysTo: 'secret' })
+    old.add({ name: 'to-open', ...group, deploysTo: 'open' })
+    old.add({ name: 'to-none', ...group })
+    await move()
+    await site.command('access restrict maven:com.pay.partners.*')
+    const headers = { authorization: await tokenOf('mine --role publisher') }
+    for (const [repository, name, status] of [
+      ['secret', 'com.pay.rates', 201],
+      ['secret', 'com.pay.partners', 403],
+      ['secret', 'org.other', 403],
+      ['to-secret', 'com.pay', 201],
+      ['to-secret', 'org.other', 403],
+      ['to-none', 'org.other', 403],
+      ['to-open', 'org.other', 201],
+    ] as const) {
+      const path = `${old.pathOf(repository)}/${pathOf(`${name}:web:1`, '.jar')}`
+      expect((await site.get(path, { ...putOf('classes'), headers })).status, path).toBe(status)
+    }
   })
 
   test('proxies become upstreams in the order of their group, and a cache can be copied', async () => {

@@ -125,7 +125,7 @@ export class ManagerMock implements Disposable {
           type: each.kind,
           url: `http://localhost:8081/repository/${each.name}`,
           storage: { writePolicy: each.format === 'file' ? 'ALLOW' : 'ALLOW_ONCE' },
-          ...(each.members && { group: { memberNames: each.members } }),
+          ...(each.members && { group: { memberNames: each.members, writableMember: each.deploysTo } }),
           ...(each.remoteUrl && {
             proxy: { remoteUrl: `${each.remoteUrl}/` },
             httpClient: { authentication: null },
@@ -203,6 +203,7 @@ export class ManagerMock implements Disposable {
           rclass: ARTIFACTORY_KINDS[settings.kind ?? 'hosted'],
           packageType: ARTIFACTORY_FORMATS[settings.format] ?? settings.format,
           repositories: settings.members,
+          defaultDeploymentRepo: settings.deploysTo,
           url: settings.remoteUrl,
         }
       case 'security/users':

@@ -16,6 +16,7 @@ export interface RepositorySettings {
   readonly format: string
   readonly kind?: 'hosted' | 'proxy' | 'group'
   readonly members?: readonly string[]
+  readonly deploysTo?: string
   readonly remoteUrl?: string
   /** Default: every user, and not the anonymous one. */
   readonly readers?: readonly string[]

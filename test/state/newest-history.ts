@@ -15,7 +15,7 @@ import { sha256Hex } from '../../src/trust/sha256.js'
 import { access, changes, realKey, signedBy } from './access.js'
 import { change, configuration, Log, NOON_MS, raise, register, requestId } from './history.js'
 import { inventoryCommands } from './inventory-commands.js'
-import { oldAddressCommands } from './old-address-commands.js'
+import { oldAddressCommands, oldPolicyCommands } from './old-address-commands.js'
 import {
   packageChange,
   packageStatement,
@@ -546,6 +546,7 @@ export function newestHistory(): Log {
   log.command(raise(6))
   log.stampMs += 61_000
   log.command(...Object.values(scopeCommands(log.stampMs)))
+  log.command(...Object.values(oldPolicyCommands(log.stampMs)))
   return log.command(...Object.values(COLLECT_COMMANDS), purge, {
     type: 'backfillTree',
     requestId: requestId(0),

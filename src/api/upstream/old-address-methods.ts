@@ -1,27 +1,42 @@
-import { isAtOrBelow, type OldAddress } from '../../model/old-address.js'
+import { formatAccessScope } from '../../access/access-scope.js'
+import {
+  isAtOrBelow,
+  OLD_ADDRESSES_CLUSTER_VERSION,
+  type OldAddress,
+  type OldAddressPolicies,
+} from '../../model/old-address.js'
 import type { RegistryContext } from '../../registry/context.js'
 import { openView } from '../../registry/read-view.js'
+import { forOlderGateway } from '../../registry/upstream/old-address-lookup.js'
 import { usersOf } from '../../registry/upstream/old-address-users.js'
 import type { UpstreamServiceHandlers } from '../../rpc/gen/ggen/marketplace/v1/UpstreamService.js'
 import type { Sent } from '../../wire/message.js'
 import { readDemandFromMessage } from '../../wire/request-options.js'
 import { type ApiContext, unary } from '../call.js'
+import { versionOfCaller } from '../older-callers.js'
 
 export function oldAddressMethods(
   registry: RegistryContext,
   api: ApiContext,
 ): Pick<UpstreamServiceHandlers, 'FindOldAddress' | 'ListOldAddresses'> {
   const { historyId } = registry.state
-  return {
-    FindOldAddress: unary(api, 'FindOldAddress', async (request, options) => {
+  const finding = (isOlderGateway: boolean): UpstreamServiceHandlers['FindOldAddress'] =>
+    unary(api, 'FindOldAddress', async (request, options) => {
       await using view = await openView(registry, readDemandFromMessage(request), options)
       const found = view.upstreams.oldAddresses.find(({ path }) => isAtOrBelow(request.path, path))
-      return found === undefined ? {} : { address: toMessage(found) }
-    }),
+      if (found === undefined) return {}
+      return { address: toMessage(isOlderGateway ? forOlderGateway(found, view) : found) }
+    })
+  return {
+    FindOldAddress: (call, callback) => {
+      const isOlderGateway = versionOfCaller(call.metadata) === OLD_ADDRESSES_CLUSTER_VERSION
+      finding(isOlderGateway)(call, callback)
+    },
     ListOldAddresses: unary(api, 'ListOldAddresses', async (_, options) => {
       await using view = await openView(registry, {}, options)
       const addresses = view.upstreams.oldAddresses.map((each) => ({
         ...toMessage(each),
+        ...policiesToMessage(view.upstreams.policiesOf(each.path)),
         users: usersOf(view, each.path),
       }))
       return { index: view.appliedIndex, historyId, addresses }
@@ -31,4 +46,8 @@ export function oldAddressMethods(
 
 function toMessage({ path, format, folder, needsLogin }: OldAddress): Sent<'OldAddress'> {
   return { path, format, folder, needsLogin }
+}
+
+function policiesToMessage({ readers, scopes = [] }: OldAddressPolicies): Sent<'OldAddress'> {
+  return { readers: readers ?? '', scopes: scopes.map((namespace) => formatAccessScope({ namespace })) }
 }

@@ -7,6 +7,7 @@ import { checkShownCertificates } from './certificate-check.js'
 import { judgeClocks } from './clock-check.js'
 import { type Finding, ok, problem } from './finding.js'
 import { judgeMembers } from './member-check.js'
+import { checkOldAddresses } from './old-address-check.js'
 import { judgeSpace } from './space-check.js'
 
 /** How long the command tries to reach a node: one that should answer, and one that may not have been started yet. */
@@ -38,8 +39,9 @@ export async function checkCluster(
       ...judgeMembers(status),
       ...judgeSpace(status),
       ...checkBackupAge(status, askedAt.nowMs),
-      // Without a leader, that read would only wait.
+      // Without a leader, these reads would only wait.
       ...(status.leader ? await context.withCluster(checkBackupRights, TIMEOUT_SECONDS, endpoints) : []),
+      ...(status.leader ? await context.withCluster(checkOldAddresses, TIMEOUT_SECONDS, endpoints) : []),
       ...judgeClocks(status, askedAt),
       // The client addresses of the nodes behind a URL may be those of another network.
       ...(endpoints.some(isUrl) ? [] : await checkShownCertificates(status.nodes, authority, Date.now())),

@@ -20,6 +20,7 @@ export type Check =
   | 'data'
   | 'clock'
   | 'backups'
+  | 'addresses'
 
 /** The result of one check. */
 export interface Finding {

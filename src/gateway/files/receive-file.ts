@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto'
+import type { FastifyRequest } from 'fastify'
 import type { StoredFile } from '../../archive/stored-file.js'
 import { fileInMemory } from '../../archive/stored-file.js'
 import type { NewVersion, PublishReceipt } from '../../client/marketplace-client.js'
@@ -11,6 +12,7 @@ import type { GatewayCaller } from '../callers.js'
 import type { StreamedBody } from '../edge/streamed-body.js'
 import type { GatewayParts } from '../gateway.js'
 import { upTo } from '../package-file.js'
+import { checkPublishRight } from '../publish-right.js'
 
 /** A file that has arrived. Nothing is stored for good until it is added to a version. */
 export interface ReceivedFile extends StoredFile, AsyncDisposable {
@@ -36,6 +38,25 @@ interface Upload {
  * @throws LIMIT_EXCEEDED, OVERLOADED; every error of the content and of `checkRight`
  */
 export async function receiveFile(
+  parts: Pick<GatewayParts, 'local' | 'logger' | 'callerOf' | 'stateOf'>,
+  request: FastifyRequest,
+  upload: Upload,
+): Promise<ReceivedFile> {
+  const caller = parts.callerOf(request)
+  const { oldAddress } = parts.stateOf(request)
+  const file = await receiveContent(parts, caller, upload)
+  if (oldAddress === undefined) return file
+  return {
+    ...file,
+    // In some formats, only the content names the package.
+    async addTo(version, added) {
+      await checkPublishRight(caller, version.metadata.id, oldAddress)
+      return file.addTo(version, added)
+    },
+  }
+}
+
+async function receiveContent(
   parts: Pick<GatewayParts, 'local' | 'logger'>,
   caller: GatewayCaller,
   { checkRight, content, body }: Upload,

@@ -3,7 +3,6 @@ import { fileFormatOf, hasFiles } from '../../model/name-prefix.js'
 import { type PackageId, withVersionText } from '../../model/package-id.js'
 import { quietly } from '../../model/quietly.js'
 import { toTagName } from '../../model/tag-name.js'
-import type { StreamedBody } from '../edge/streamed-body.js'
 import { badRequest } from '../gateway-error.js'
 import { ReceivedArchive } from '../publish-archive.js'
 import { nameState } from './json-answer.js'
@@ -47,7 +46,7 @@ export const writeRoutes: readonly Route[] = [
       },
       201: { description: 'Published.', type: 'application/json', schema: receiptShape },
     },
-    async handle({ caller, path, query, request, reply, parts }: RestCall<{ tag: string | undefined }>) {
+    async handle({ path, query, request, reply, parts }: RestCall<{ tag: string | undefined }>) {
       const { tag } = query
       const wanted = { id: idIn(path), tag: tag === undefined ? undefined : toTagName(tag) }
       if (hasFiles(wanted.id))
@@ -56,7 +55,7 @@ export const writeRoutes: readonly Route[] = [
           `upload each file to ${parts.url(`${fileFormatOf(wanted.id.name)?.basePath}/`, request)} with its own tool`,
           'name',
         )
-      await using archive = new ReceivedArchive(caller, wanted.id, request.body as StreamedBody, parts)
+      await using archive = new ReceivedArchive(request, wanted.id, parts)
       await archive.receive()
       const receipt = await archive.publish(wanted)
       if (receipt.created) reply.header('location', parts.url(`/api/v1${versionPath(receipt.id)}`, request))

@@ -18,7 +18,7 @@ import { INVENTORY_CLUSTER_VERSION } from '../../model/distribution.js'
 import { FILE_FORMATS } from '../../model/file-formats.js'
 import { IMAGES_CLUSTER_VERSION } from '../../model/image-name.js'
 import { PREFIXED_NAMES_CLUSTER_VERSION } from '../../model/name-prefix.js'
-import { OLD_ADDRESSES_CLUSTER_VERSION } from '../../model/old-address.js'
+import { OLD_ADDRESSES_CLUSTER_VERSION, OLD_POLICIES_CLUSTER_VERSION } from '../../model/old-address.js'
 import { namespaceRuleOf } from '../../model/package-id.js'
 import { PATHS_CLUSTER_VERSION } from '../../model/path-contents.js'
 import { SCOPES_CLUSTER_VERSION } from '../../model/prefix-scope.js'
@@ -49,6 +49,7 @@ export function accessReader(clusterVersion: number): ReadChange<AccessChange> {
       ? [...PULL_RULE_ARGUMENTS, ...TOKEN_ABILITIES, 'events=advisories.matched']
       : []),
     ...(clusterVersion < SCOPES_CLUSTER_VERSION ? FURTHER_ARGUMENTS : []),
+    ...(clusterVersion < OLD_POLICIES_CLUSTER_VERSION ? ['readers'] : []),
     ...laterFormats(clusterVersion),
     ...(clusterVersion < IMAGES_CLUSTER_VERSION
       ? ['events=image.pushed', 'events=image.deleted', 'immutableTags', 'protocol=oci']

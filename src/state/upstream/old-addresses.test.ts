@@ -3,6 +3,7 @@ import { access, changes } from '../../../test/state/access.js'
 import { raise } from '../../../test/state/history.js'
 import { Replica } from '../../../test/state/replica.js'
 import type { AccessChange } from '../../access/access-change.js'
+import { SCOPES_IN_CHANGE_MAX } from '../../access/upstream/old-address-change.js'
 import type { RequestId } from '../../model/command.js'
 import { LIMITS } from '../../model/limit.js'
 import type { KeyId } from '../../model/metadata.js'
@@ -63,4 +64,33 @@ it('limits the addresses, and the keys of each, which go with their address', as
   expect(usesOf().map(({ keyId }) => keyId)).toEqual(keyIds.slice(1).reverse())
   await run({ action: 'removeOldAddress', path })
   expect(usesOf()).toEqual([])
+})
+
+const SECRET = '/repository/secret'
+const limit = (...scopes: string[]) => set(SECRET, { readers: 'limited', scopes })
+
+it('from cluster version 6, an address keeps its scopes until it is opened or removed', async () => {
+  const [{ run, replica }, old] = [await opened(6), await opened(5)]
+  const policies = () => replica.view().upstreams.policiesOf(SECRET)
+  expect(await old.run(limit('pay'))).toMatchObject({ reason: 'INVALID_ARGUMENT' })
+  await run(limit('pay'))
+  await run(limit('hr'))
+  expect(await run(limit('pay'))).toMatchObject({ changed: false })
+  await run(set(SECRET, { needsLogin: true }))
+  expect(policies()).toEqual({ readers: 'limited', scopes: ['hr', 'pay'] })
+  await run(set(SECRET, { readers: 'all' }))
+  expect(policies()).toEqual({ readers: 'all', scopes: [] })
+  await run({ action: 'removeOldAddress', path: SECRET })
+  expect(policies()).toEqual({})
+})
+
+it('limits the scopes of a change, and those of an address', async () => {
+  const { run } = await opened(6)
+  const scopes = Array.from({ length: LIMITS.restrictedScopesMax }, (_, at) => `team${at}`)
+  expect(await run(limit(...scopes.slice(0, SCOPES_IN_CHANGE_MAX + 1)))).toMatchObject({
+    reason: 'INVALID_ARGUMENT',
+  })
+  while (scopes.length > 0)
+    expect(await run(limit(...scopes.splice(0, SCOPES_IN_CHANGE_MAX)))).toMatchObject({ changed: true })
+  expect(await run(limit('more'))).toMatchObject({ reason: 'LIMIT_EXCEEDED' })
 })

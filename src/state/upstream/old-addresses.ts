@@ -1,4 +1,5 @@
 // The errors of this file are stored with their requests and hashed, so released texts never change.
+
 import type { OldAddressChange } from '../../access/upstream/old-address-change.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { PackageManager } from '../../model/format.js'
@@ -10,6 +11,7 @@ import { KeyBuilder } from '../key-builder.js'
 import { TABLE, UPSTREAM } from '../key-layout.js'
 import { dayOf } from '../statistics/download-days.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
+import { changeOldAddressPolicies, removeOldAddressPolicies } from './old-address-policies.js'
 
 const addressesKey = () => new KeyBuilder().of(TABLE.upstream).byte(UPSTREAM.oldAddresses).finish()
 const usesKey = (path: string) =>
@@ -36,10 +38,12 @@ export function changeOldAddresses(writer: StateWriter, change: OldAddressChange
     return before !== undefined
   }
   const { path, format, folder, needsLogin } = change
-  if (before?.format === format && before.folder === folder && before.needsLogin === needsLogin) return false
   const nested = others.find((each) => isAtOrBelow(path, each.path) || isAtOrBelow(each.path, path))
   if (nested !== undefined) throw overlapping(path, nested.path)
   if (others.length >= LIMITS.oldAddressesMax) throw tooMany(others.length + 1)
+  const hasNewPolicies = changeOldAddressPolicies(writer, path, change)
+  const isSame = before?.format === format && before.folder === folder && before.needsLogin === needsLogin
+  if (isSame && !hasNewPolicies) return false
   replaceOldAddresses(writer, all, [...others, { path, format, folder, needsLogin, setIndex }])
   return true
 }
@@ -100,7 +104,11 @@ function replaceOldAddresses(
   after: readonly StoredOldAddress[],
 ): void {
   const kept = new Set(after.map(({ path }) => path))
-  for (const { path } of before) if (!kept.has(path)) writer.delete(usesKey(path))
+  for (const { path } of before) {
+    if (kept.has(path)) continue
+    writer.delete(usesKey(path))
+    removeOldAddressPolicies(writer, path)
+  }
   const sorted = after.toSorted((one, other) => (one.path < other.path ? -1 : 1))
   const out = bodyEncoder()
   out.list(sorted, (each) =>

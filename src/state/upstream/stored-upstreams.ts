@@ -4,6 +4,7 @@ import type { Digest } from '../../model/content-hash.js'
 import { FORMATS } from '../../model/format.js'
 import type { IndexAlias } from '../../model/index-alias.js'
 import { hasFiles } from '../../model/name-prefix.js'
+import type { OldAddressPolicies } from '../../model/old-address.js'
 import type { PackageRef } from '../../model/package-id.js'
 import { normalPattern } from '../../model/prefix-scope.js'
 import type {
@@ -31,6 +32,7 @@ import {
   type StoredVersion,
 } from './cached-versions.js'
 import { isUnhidden, readIndexAliases } from './moved-packages.js'
+import { readOldAddressPolicies } from './old-address-policies.js'
 import type { LastUse, StoredOldAddress } from './old-addresses.js'
 import { readLastUses, readOldAddresses } from './old-addresses.js'
 import { isPinnedByLock, type PinnedLock, readPinnedLocks } from './pinned-locks.js'
@@ -58,6 +60,10 @@ export class StoredUpstreams {
 
   get oldAddresses(): readonly StoredOldAddress[] {
     return readOldAddresses(this.reader)
+  }
+
+  policiesOf(oldPath: string): OldAddressPolicies {
+    return readOldAddressPolicies(this.reader, oldPath)
   }
 
   lastUsesOf(oldPath: string): readonly LastUse[] {

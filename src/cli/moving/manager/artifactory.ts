@@ -142,6 +142,7 @@ function repositoryOf({ base }: SourceServer, settings: Table): Listed {
     filesUrl,
     urls: [...apiUrls, filesUrl],
     members: textsOf(settings, 'repositories'),
+    deploysTo: textOf(settings, 'defaultDeploymentRepo') || undefined,
     remoteUrl: kind === 'proxy' && !isGitHost ? upstreamUrlOf(format, remoteUrl) : undefined,
     hasRemoteLogin: Boolean(textOf(settings, 'username')),
     // Whoever may delete can overwrite.

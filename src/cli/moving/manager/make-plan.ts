@@ -53,6 +53,10 @@ export function makePlan(settings: RemoteSettings, survey: NameSurvey, here: Des
     const isLimited = readersOf(name) !== undefined
     if (isLimited && kind === 'proxy')
       cannotMove.push(`${name}: it has limited readers, but every reader here can use an upstream`)
+    if (isLimited && kind === 'hosted' && format === 'oci')
+      cannotMove.push(
+        `${name}: it has limited readers, but images have no old address. Every reader gets an image that is pushed outside its restricted scopes`,
+      )
     const scopes = folder === undefined ? (restrictions.scopes.get(name) ?? []) : [`file:${folder}/*`]
     const planned: PlannedRepository = {
       name,

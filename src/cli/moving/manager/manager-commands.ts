@@ -1,9 +1,6 @@
 import { Option } from 'commander'
-import { toOldPath } from '../../../access/upstream/old-address-change.js'
-import type { ShownOldAddress } from '../../../client/calls/upstream-calls.js'
-import { counted } from '../../../model/count.js'
 import { type AddCommand, example } from '../../add-command.js'
-import type { CommandContext } from '../../command-context.js'
+import { addAddressesCommand } from './addresses-command.js'
 
 const PRODUCTS = { nexus: 'Nexus 3', artifactory: 'Artifactory', gitea: 'Gitea' } as const
 /** Most files are small, so most time is spent waiting for answers. */
@@ -57,40 +54,5 @@ export const addManagerCommands: AddCommand = (parent, context) => {
         const options = { concurrency: String(CONCURRENCY_DEFAULT), ...command.optsWithGlobals() }
         await importManager(context(command), product as Product, url, options)
       })
-  parent
-    .command('addresses')
-    .summary('Show who still uses old addresses')
-    .description(
-      'List the old addresses that this registry answers at, and who has used them. Needs an admin.',
-    )
-    .option('--remove <path>', 'Stop answering at this address')
-    .addHelpText('after', example('import addresses', 'import addresses --remove /repository/releases'))
-    .action(({ remove }, command) =>
-      remove ? removeAddress(context(command), remove) : listAddresses(context(command)),
-    )
-}
-
-async function listAddresses(context: CommandContext): Promise<void> {
-  const addresses = await context.withCluster((client) => client.upstreams.oldAddresses())
-  const used = addresses.filter(({ users }) => users.length > 0).length
-  context.output.result({ addresses }, [
-    ...addresses.flatMap(({ path, format, folder, users }) => [
-      `${path}  ${format}${folder && `:${folder}/`}${users.length === 0 ? '  not used' : ''}`,
-      ...users.map((user) => `  ${user.lastDay}  ${userText(user)}`),
-    ]),
-    `${counted(addresses.length, 'old address', 'old addresses')}, ${used} used`,
-  ])
-}
-
-function userText({ account, keyId, label }: ShownOldAddress['users'][number]): string {
-  const details = [label, keyId && `key ${keyId}`].filter(Boolean)
-  return `${account || 'anonymous'}${details.length === 0 ? '' : ` (${details.join(', ')})`}`
-}
-
-async function removeAddress(context: CommandContext, text: string): Promise<void> {
-  const path = toOldPath(text.replace(/\/+$/, ''), '--remove')
-  const { changed, index } = await context.changeAccess({ action: 'removeOldAddress', path })
-  context.output.result({ path, changed, index }, [
-    changed ? `${path} answers no more` : `${path} is no old address`,
-  ])
+  addAddressesCommand(parent, context)
 }

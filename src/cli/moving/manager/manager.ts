@@ -49,6 +49,8 @@ export interface RemoteRepository extends Rights {
   readonly urls: readonly string[]
   /** Of a group, in the order in which they are asked. */
   readonly members?: readonly string[] | undefined
+  /** Of a group: the member that gets what is deployed to it. */
+  readonly deploysTo?: string | undefined
   /** Of a proxy, as an upstream of the format takes it. */
   readonly remoteUrl?: string | undefined
   /** Whether a proxy logs in to its remote. */

@@ -95,6 +95,7 @@ function repositoryOf(server: SourceServer, settings: Table, rights: Rights): Re
     filesUrl: url,
     urls: [url],
     members: textsOf(tableOf(settings, 'group'), 'memberNames'),
+    deploysTo: textOf(tableOf(settings, 'group'), 'writableMember') || undefined,
     remoteUrl: upstreamUrlOf(format, textOf(tableOf(settings, 'proxy'), 'remoteUrl')),
     hasRemoteLogin: tableOf(tableOf(settings, 'httpClient'), 'authentication') !== undefined,
     allowsRedeploy: textOf(tableOf(settings, 'storage'), 'writePolicy')?.toUpperCase() === 'ALLOW',

@@ -2,15 +2,19 @@ import type { AccessChange } from '../../../access/access-change.js'
 import { formatAccessScope } from '../../../access/access-scope.js'
 import { toOldPath } from '../../../access/upstream/old-address-change.js'
 import { toUpstreamName, type Upstream } from '../../../access/upstream/upstream.js'
+import type { ShownOldAddress } from '../../../client/calls/upstream-calls.js'
 import type { MarketplaceClient } from '../../../client/marketplace-client.js'
 import { parsePatternArgument, readUpstream } from '../../../client/typed-upstream.js'
 import type { PackageManager } from '../../../model/format.js'
+import type { OldAddress } from '../../../model/old-address.js'
+import type { Namespace } from '../../../model/package-id.js'
 import { toNamespaceOrPrefix } from '../../../model/prefix-scope.js'
 import { quoted } from '../../../model/quoted.js'
 import { parseScopeArgument } from '../../access/scope-argument.js'
+import { limitingChanges, parseRestrictable, policiesTooNew, storesPolicies } from './address-changes.js'
 import { canCopyCache, isServed } from './make-plan.js'
 import type { RemoteRepository } from './manager.js'
-import { hasPaths } from './manager.js'
+import { hasPaths, membersOf } from './manager.js'
 import { type Plan, type PlannedRepository, type PlannedUpstream, planInvalid } from './plan.js'
 
 /** A repository of a plan, with what the other registry says about it today. */
@@ -52,7 +56,7 @@ export function upstreamOf(
 /**
  * Returns the changes that this registry still lacks. Restrictions and reservations come first, so that no upstream learns of an own name.
  * @param sourceUrl an upstream that leads there is set again. Any other stays, with its token
- * @throws INVALID_NAME, INVALID_ARGUMENT
+ * @throws INVALID_NAME, INVALID_ARGUMENT, MEMBERS_OUTDATED
  */
 export async function missingChanges(
   client: MarketplaceClient,
@@ -62,7 +66,6 @@ export async function missingChanges(
 ): Promise<AccessChange[]> {
   const { restrictedScopes } = await client.people.settings()
   const here = await client.upstreams.list()
-  const addressesHere = await client.upstreams.oldAddresses()
   const { policies } = await client.policies.list()
   const changes: AccessChange[] = []
   for (const text of new Set(moved.flatMap(({ planned }) => planned.restrict ?? []))) {
@@ -93,6 +96,14 @@ export async function missingChanges(
     const hasRule = policies.some((each) => each.namespace === namespace && each.replaceable.length > 0)
     if (!hasRule) changes.push({ action: 'setPolicy', namespace, replaceable: ['*'] })
   }
+  return [...changes, ...(await missingAddresses(client, moved))]
+}
+
+/** @throws MEMBERS_OUTDATED if a new address could not keep its readers */
+async function missingAddresses(client: MarketplaceClient, moved: readonly Moved[]): Promise<AccessChange[]> {
+  const addressesHere = await client.upstreams.oldAddresses()
+  const hasPolicies = await storesPolicies(client)
+  const changes: AccessChange[] = []
   for (const { remote, planned } of moved)
     for (const text of planned.addresses) {
       const { folder = '', needsLogin } = planned
@@ -103,8 +114,46 @@ export async function missingChanges(
         needsLogin,
       }
       const before = addressesHere.find(({ path }) => path === text)
-      if (before?.format !== address.format || before.folder !== folder || before.needsLogin !== needsLogin)
-        changes.push({ action: 'setOldAddress', ...address })
+      const scopes = scopesForPublishes({ remote, planned }, moved)?.map((each) =>
+        parseRestrictable(each, 'restrict'),
+      )
+      // Plain files cannot leave their restricted folder.
+      const needsPolicies = scopes !== undefined && folder === ''
+      if (needsPolicies && !hasPolicies && before === undefined) throw policiesTooNew(text)
+      const withPolicies = hasPolicies ? policyChanges(address, scopes, before) : []
+      const isSame =
+        before?.format === address.format && before.folder === folder && before.needsLogin === needsLogin
+      if (withPolicies.length > 0) changes.push(...withPolicies)
+      else if (!isSame) changes.push({ action: 'setOldAddress', ...address })
     }
   return changes
+}
+
+/** An import never opens an address that has limited readers. */
+function policyChanges(
+  address: OldAddress,
+  scopes: readonly Namespace[] | undefined,
+  before: ShownOldAddress | undefined,
+): AccessChange[] {
+  if (scopes !== undefined) return limitingChanges(address, scopes, before)
+  return before?.readers ? [] : [{ action: 'setOldAddress', ...address, readers: 'all' }]
+}
+
+/** Returns the scopes into which the addresses of a repository take publishes. Undefined if they take every name. */
+function scopesForPublishes(
+  { remote, planned }: Moved,
+  all: readonly Moved[],
+): readonly string[] | undefined {
+  if (planned.restrict !== undefined || remote.kind !== 'group') return planned.restrict
+  const plannedAs = (name: string) => all.find((each) => each.remote.name === name)?.planned
+  if (remote.deploysTo !== undefined) {
+    const target = plannedAs(remote.deploysTo)
+    return target === undefined ? [] : target.restrict
+  }
+  // Such a group took no deploys, so nothing says for which of its members one is meant.
+  const members = membersOf(
+    remote,
+    all.map((each) => each.remote),
+  )
+  return members.some((name) => plannedAs(name)?.restrict !== undefined) ? [] : undefined
 }

@@ -32,12 +32,11 @@ interface SearchQuery {
 /** Publishing, downloading, yanking and finding crates. */
 export function crateRoutes(app: FastifyInstance, parts: GatewayParts): void {
   app.put<{ Body: StreamedBody }>('/api/v1/crates/new', async (request) => {
-    const caller = parts.callerOf(request)
     const { name, version, dependencies, crate } = await readPublishBody(request.body)
     const ref = parseCrateName(name)
     checkRegistries(dependencies)
     const id = { ...ref, version: parseVersion(version) }
-    await using archive = new ReceivedArchive(caller, ref, request.body, parts)
+    await using archive = new ReceivedArchive(request, ref, parts)
     await archive.receive(crate)
     const hiding = await archive.warningsFor(ref)
     const { resembles } = await inTimeForCargo(

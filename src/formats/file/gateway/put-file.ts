@@ -30,14 +30,18 @@ export async function putFile(
   const { client, requiredSigner: signer } = caller
   refuseOtherMeanings(request)
   const checksums = checksumsIn(request)
+  const { oldAddress } = parts.stateOf(request)
   // A client that waits for `100 Continue` sends nothing after these refusals.
-  const [, newest] = await Promise.all([checkPublishRight(caller, ref), newestContent(client, ref)])
+  const [, newest] = await Promise.all([
+    checkPublishRight(caller, ref, oldAddress),
+    newestContent(client, ref),
+  ])
   const isOtherSize =
     headers['content-length'] !== undefined && body.announcedBytes !== newest?.file?.sizeBytes
   if (newest !== undefined && isOtherSize && body.announcedBytes > LIMITS.inlineFileBytesMax)
     await refuseIfNotReplaceable(caller, newest)
 
-  await using file = await receiveFile(parts, caller, { content: hashing(body.chunks, checksums), body })
+  await using file = await receiveFile(parts, request, { content: hashing(body.chunks, checksums), body })
   const { sha256, sizeBytes } = file
   for (const checksum of checksums) verifyChecksum(checksum, sha256)
   const { id, outcome } = await uploadToPath(client, { ref, sha256, signer, add: file.addTo }, newest)

@@ -131,7 +131,7 @@ async function upload(
   const id = { ...parsePackageRef(GO.qualifiedName(module)), version }
   const caller = parts.callerOf(request)
   await checkPublishRight(caller, id)
-  await using file = await receiveFile(parts, caller, { content: body.chunks, body })
+  await using file = await receiveFile(parts, request, { content: body.chunks, body })
   const { metadata, readme, identity } = await inspectModule(name, file, id)
   return (await file.addTo({ metadata, readme }, { name, identity })).created
 }

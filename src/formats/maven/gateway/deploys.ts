@@ -91,7 +91,7 @@ export class Deploys {
     const isLarge =
       request.headers['content-length'] === undefined || body.announcedBytes > LIMITS.inlineFileBytesMax
     if (isLarge || name.endsWith('.pom')) await checkPublishRight(caller, id)
-    await using file = await receiveFile(this.parts, caller, { content: hashing(body.chunks, stated), body })
+    await using file = await receiveFile(this.parts, request, { content: hashing(body.chunks, stated), body })
     for (const checksum of stated) verifyChecksum(checksum, file.sha256)
     const { metadata, identity, pom } = await inspectMavenFile(name, file, id)
     const add = async (more: Partial<typeof metadata>) => {

@@ -79,7 +79,7 @@ async function changePackage(
   checkType(request.headers, 'json')
   const body = request.body as StreamedBody
   const splitter = new AttachmentSplitter((bytes) => body.hold(bytes))
-  await using archive = new ReceivedArchive(caller, ref, body, parts)
+  await using archive = new ReceivedArchive(request, ref, parts)
   await archive.receive(splitter.archiveIn(body.chunks))
   const wanted = readPackageBody(splitter.document())
   switch (wanted.kind) {

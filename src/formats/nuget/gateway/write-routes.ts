@@ -22,11 +22,10 @@ export function writeRoutes(app: FastifyInstance, parts: GatewayParts): void {
 
   app.put<{ Body: StreamedBody }>('/package', async (request, reply) => {
     const { body } = request
-    const caller = parts.callerOf(request)
     const { fileName, content } = await readUploadForm(request.headers, body, FORM)
     if (fileName === undefined) throw badRequest('the form has no file', `push with ${FORM.tools}`)
     // Only the package says its id, so the node checks the right when it is added.
-    await using file = await receiveFile(parts, caller, { content, body })
+    await using file = await receiveFile(parts, request, { content, body })
     const { name, metadata, readme, identity } = await readNupkg(file)
     const { created, resembles } = await file.addTo({ metadata, readme }, { name, identity })
     const [similar] = resembles

@@ -39,7 +39,7 @@ export function uploadRoutes(app: FastifyInstance, parts: GatewayParts): void {
       throw badRequest('the form has no file', 'send it as the field content', 'content')
     const id = releaseOf(name, fields.name)
     const checkRight = () => checkPublishRight(caller, id)
-    await using file = await receiveFile(parts, caller, { checkRight, content, body })
+    await using file = await receiveFile(parts, request, { checkRight, content, body })
     await checkDigest(fields, name, file)
     const { metadata, readme, identity } = await inspectDistribution(name, file)
     checkForm(fields, metadata.id, name)

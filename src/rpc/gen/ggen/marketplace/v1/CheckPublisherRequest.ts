@@ -5,9 +5,11 @@ import type { PackageRef as _ggen_marketplace_v1_PackageRef, PackageRef__Output 
 export interface CheckPublisherRequest {
   'package'?: (_ggen_marketplace_v1_PackageRef | null);
   'publicKey'?: (Buffer | Uint8Array | string);
+  'oldAddress'?: (string);
 }
 
 export interface CheckPublisherRequest__Output {
   'package': (_ggen_marketplace_v1_PackageRef__Output | null);
   'publicKey': (Buffer);
+  'oldAddress': (string);
 }

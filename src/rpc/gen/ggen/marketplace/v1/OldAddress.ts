@@ -8,6 +8,8 @@ export interface OldAddress {
   'folder'?: (string);
   'needsLogin'?: (boolean);
   'users'?: (_ggen_marketplace_v1_OldAddressUser)[];
+  'readers'?: (string);
+  'scopes'?: (string)[];
 }
 
 export interface OldAddress__Output {
@@ -16,4 +18,6 @@ export interface OldAddress__Output {
   'folder': (string);
   'needsLogin': (boolean);
   'users': (_ggen_marketplace_v1_OldAddressUser__Output)[];
+  'readers': (string);
+  'scopes': (string)[];
 }

@@ -1,0 +1,51 @@
+import { formatAccessScope } from '../../../access/access-scope.js'
+import { type OldAddressChange, SCOPES_IN_CHANGE_MAX } from '../../../access/upstream/old-address-change.js'
+import type { ShownOldAddress } from '../../../client/calls/upstream-calls.js'
+import type { MarketplaceClient } from '../../../client/marketplace-client.js'
+import { MarketplaceError } from '../../../model/error.js'
+import { OLD_POLICIES_CLUSTER_VERSION, type OldAddress } from '../../../model/old-address.js'
+import type { Namespace } from '../../../model/package-id.js'
+import { quoted } from '../../../model/quoted.js'
+import { parseScopeArgument } from '../../access/scope-argument.js'
+
+/** Whether the cluster version lets an old address have policies. */
+export async function storesPolicies(client: MarketplaceClient): Promise<boolean> {
+  const { clusterVersion = 0 } = await client.clusterStatus()
+  return clusterVersion >= OLD_POLICIES_CLUSTER_VERSION
+}
+
+export function policiesTooNew(path: string): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'MEMBERS_OUTDATED',
+    message: `the readers of ${path} can be recorded only from cluster version ${OLD_POLICIES_CLUSTER_VERSION}`,
+    help: 'nothing was changed. Upgrade all members first; `ggen-market cluster status` shows their releases',
+  })
+}
+
+/** Reads a scope that can be restricted. @throws INVALID_NAME, INVALID_ARGUMENT */
+export function parseRestrictable(text: string, field: string): Namespace {
+  const { namespace, name } = parseScopeArgument(text, field)
+  if (namespace !== undefined && name === undefined) return namespace
+  throw new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field,
+    message: `${quoted(text)} cannot be restricted`,
+    help: "name a namespace such as @acme, or a prefix such as 'maven:com.acme.*'",
+  })
+}
+
+/** Returns the changes after which an address has limited readers, and takes publishes into these scopes too. */
+export function limitingChanges(
+  address: OldAddress,
+  scopes: readonly Namespace[],
+  before: ShownOldAddress | undefined,
+): OldAddressChange[] {
+  const missing = scopes.filter((namespace) => !before?.scopes.includes(formatAccessScope({ namespace })))
+  if (before?.readers === 'limited' && missing.length === 0) return []
+  const changes: OldAddressChange[] = []
+  do {
+    const some = missing.splice(0, SCOPES_IN_CHANGE_MAX)
+    changes.push({ action: 'setOldAddress', ...address, readers: 'limited', scopes: some })
+  } while (missing.length > 0)
+  return changes
+}

@@ -1,0 +1,120 @@
+import { Option } from 'commander'
+import type { AccessChange } from '../../../access/access-change.js'
+import { displayScope } from '../../../access/display-name.js'
+import { toOldPath } from '../../../access/upstream/old-address-change.js'
+import type { ShownOldAddress } from '../../../client/calls/upstream-calls.js'
+import { counted } from '../../../model/count.js'
+import { MarketplaceError } from '../../../model/error.js'
+import type { PackageManager } from '../../../model/format.js'
+import { quoted } from '../../../model/quoted.js'
+import { type AddCommand, example } from '../../add-command.js'
+import type { CommandContext } from '../../command-context.js'
+import { limitingChanges, parseRestrictable, policiesTooNew, storesPolicies } from './address-changes.js'
+
+/** `ggen-market import addresses` */
+export const addAddressesCommand: AddCommand = (parent, context) => {
+  parent
+    .command('addresses')
+    .summary('Show who still uses old addresses')
+    .description(
+      'List the old addresses that this registry answers at, and who has used them, or change one. Needs an admin.',
+    )
+    .argument('[path]', 'Only this address')
+    .option(
+      '--restrict <scope>',
+      'Restrict a scope, and add it to those that the address takes publishes for',
+    )
+    .addOption(
+      new Option('--unrestrict', 'Let the address take every name. Its scopes stay restricted').conflicts(
+        'restrict',
+      ),
+    )
+    .addOption(
+      new Option('--remove <path>', 'Stop answering at this address').conflicts(['restrict', 'unrestrict']),
+    )
+    .addHelpText(
+      'after',
+      example(
+        'import addresses',
+        "import addresses /repository/secret --restrict 'maven:com.acme.payroll.*'",
+        'import addresses --remove /repository/releases',
+      ),
+    )
+    .action((path, { remove, restrict, unrestrict }, command) => {
+      if (remove) return removeAddress(context(command), remove)
+      if (restrict !== undefined || unrestrict) return setReaders(context(command), path, restrict)
+      return listAddresses(context(command), path)
+    })
+}
+
+async function listAddresses(context: CommandContext, only: string | undefined): Promise<void> {
+  const all = await context.withCluster((client) => client.upstreams.oldAddresses())
+  const addresses = only === undefined ? all : [addressAt(all, only)]
+  const used = addresses.filter(({ users }) => users.length > 0).length
+  context.output.result({ addresses }, [
+    ...addresses.flatMap(({ path, format, folder, users, readers, scopes }) => [
+      `${path}  ${format}${folder && `:${folder}/`}${users.length === 0 ? '  not used' : ''}`,
+      ...readersLines(readers, scopes),
+      ...users.map((user) => `  ${user.lastDay}  ${userText(user)}`),
+    ]),
+    `${counted(addresses.length, 'old address', 'old addresses')}, ${used} used`,
+  ])
+}
+
+function readersLines(readers: string, scopes: readonly string[]): string[] {
+  if (readers === 'all') return []
+  if (readers === '') return ['  its readers are not recorded']
+  return [`  limited readers: it takes publishes into ${scopes.map(displayScope).join(', ') || 'no scope'}`]
+}
+
+function userText({ account, keyId, label }: ShownOldAddress['users'][number]): string {
+  const details = [label, keyId && `key ${keyId}`].filter(Boolean)
+  return `${account || 'anonymous'}${details.length === 0 ? '' : ` (${details.join(', ')})`}`
+}
+
+async function removeAddress(context: CommandContext, text: string): Promise<void> {
+  const path = toOldPath(text.replace(/\/+$/, ''), '--remove')
+  const { changed, index } = await context.changeAccess({ action: 'removeOldAddress', path })
+  context.output.result({ path, changed, index }, [
+    changed ? `${path} answers no more` : `${path} is no old address`,
+  ])
+}
+
+/** @param scopeText undefined lets the address take every name */
+async function setReaders(
+  context: CommandContext,
+  pathText: string | undefined,
+  scopeText: string | undefined,
+): Promise<void> {
+  const namespace = scopeText === undefined ? undefined : parseRestrictable(scopeText, '--restrict')
+  const before = addressAt(await context.withCluster((client) => client.upstreams.oldAddresses()), pathText)
+  const { path, folder, needsLogin } = before
+  if (!(await context.withCluster(storesPolicies))) throw policiesTooNew(path)
+  const address = { path, format: before.format as PackageManager, folder, needsLogin }
+  const changes: AccessChange[] =
+    namespace === undefined
+      ? [{ action: 'setOldAddress', ...address, readers: 'all' }]
+      : [{ action: 'restrictScope', scope: { namespace } }, ...limitingChanges(address, [namespace], before)]
+  let changed = false
+  for (const change of changes) if ((await context.changeAccess(change)).changed) changed = true
+  const lines =
+    namespace === undefined
+      ? [`${path} takes publishes of every name`]
+      : [
+          `${scopeText} is restricted, and ${path} takes publishes into it. No upstream is asked for its names`,
+          `Give its readers and publishers their roles: ggen-market access grant NAME ROLE '${scopeText}'`,
+        ]
+  context.output.result({ path, changed }, lines)
+}
+
+/** @throws INVALID_ARGUMENT */
+function addressAt(all: readonly ShownOldAddress[], text: string | undefined): ShownOldAddress {
+  const found = all.find(({ path }) => path === text?.replace(/\/+$/, ''))
+  if (found !== undefined) return found
+  throw new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field: 'path',
+    message: text === undefined ? 'the old address is missing' : `${quoted(text)} is no old address`,
+    help: 'name one of the paths that `ggen-market import addresses` lists',
+  })
+}
