@@ -8,7 +8,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ggen-market
     app.kubernetes.io/instance: registry
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 spec:
   podSelector:
     matchLabels:
@@ -44,7 +44,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ggen-market
     app.kubernetes.io/instance: registry
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 spec:
   maxUnavailable: 1
   selector:
@@ -61,7 +61,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ggen-market
     app.kubernetes.io/instance: registry
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/component: peers
 spec:
   clusterIP: None
@@ -82,7 +82,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ggen-market
     app.kubernetes.io/instance: registry
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 spec:
   type: ClusterIP
   selector:
@@ -99,7 +99,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ggen-market
     app.kubernetes.io/instance: registry
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 spec:
   type: ClusterIP
   selector:
@@ -119,7 +119,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ggen-market
     app.kubernetes.io/instance: registry
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 spec:
   replicas: 3
   serviceName: registry-peers
@@ -178,7 +178,7 @@ spec:
                     app.kubernetes.io/component: node
       containers:
         - name: node
-          image: ggen-market:0.2.0
+          image: ggen-market:0.3.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url'
 const root = fileURLToPath(new URL('..', import.meta.url))
 
 /** Oldest first. */
-export const RELEASES = ['589c2ea', 'c377fdf', '4d5fe09']
+export const RELEASES = ['589c2ea', 'c377fdf', '4d5fe09', 'bffbdba']
 
 /**
  * Copies files and folders of a commit into a folder.

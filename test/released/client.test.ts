@@ -189,7 +189,7 @@ describe.each(CLIENT_RELEASES)('release %s', (commit) => {
     }
     expect(JSON.stringify(await watched(index, present))).toContain('manifestPushed')
     expect(JSON.stringify(await listings(present))).toContain(path.name)
-    expect(JSON.stringify(answers)).not.toContain(path.name)
+    expect(JSON.stringify(answers).includes(path.name)).toBe(releasedVersion >= 5)
     for (const prefix of ['pypi:', 'oci:'])
       expect(JSON.stringify(answers).includes(prefix), prefix).toBe(releasedVersion >= 4)
   })

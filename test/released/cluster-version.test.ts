@@ -73,7 +73,7 @@ describe.each(CLIENT_RELEASES)('beside release %s', (commit) => {
         }
       })
     expect(versions(codec)).toEqual(versions(releasedCodec))
-    expect(versions(codec)).toContain(releasedVersion)
+    expect(versions(codec)).toContain(RELEASED_VERSION)
   })
 
   test('a log with every kind of command gives the keys and values that the release writes', async () => {
@@ -241,7 +241,7 @@ test('owners, tags and takedowns of a repository are refused as the release refu
   expect(await written(machines, log.entries)).toEqual(await written(releasedMachines, log.entries))
 })
 
-test.each(CLIENT_RELEASES)(
+test.each(['c377fdf', '4d5fe09'])(
   'a takedown in an npm scope with capitals is refused as %s refuses it',
   async (commit) => {
     const target = { protocol: 'npm', name: '@Acme/web', version: '1.0.0' } as const
@@ -308,6 +308,6 @@ test('plain files, Maven, Go, NuGet, prefixes of crates, links and default reten
       .results.filter(({ result }) => result?.type === 'refused')
   expect(await refusals(4)).toHaveLength(signed.length + 1)
   expect(await refusals(5)).toEqual([])
-  const itsMachines = released<typeof machines>('state/state-machine', CLIENT_RELEASES.at(-1))
+  const itsMachines = released<typeof machines>('state/state-machine', '4d5fe09')
   expect(await written(machines, logAt(4))).toEqual(await written(itsMachines, logAt(4)))
 })

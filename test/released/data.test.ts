@@ -1,4 +1,5 @@
 // This build opens what the releases have written: golden/README.md lists it.
+
 import { createHash } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
@@ -14,6 +15,7 @@ import { StateMachine } from '../../src/state/state-machine.js'
 import { Wal } from '../../src/storage/wal/wal.js'
 import { LogDuties } from '../../src/transparency/log-duties.js'
 import { TransparencyLog } from '../../src/transparency/transparency-log.js'
+import { sha256Hex } from '../../src/trust/sha256.js'
 import { type Ran, runCommand } from '../integration/command-line.js'
 import { LogLines, startGateway } from '../integration/gateway-fixture.js'
 import { eventually, TestCluster } from '../integration/test-cluster.js'
@@ -22,7 +24,7 @@ import { GoldenData } from './golden-data.js'
 import { GoldenFormats } from './golden-formats.js'
 
 /** Soon after the newest data was written, and after its tokens have expired. */
-const [SOON_MS, LATER_MS] = [Date.UTC(2026, 11, 30), Date.UTC(2027, 2, 31)]
+const [SOON_MS, LATER_MS] = [Date.UTC(2026, 11, 31), Date.UTC(2027, 3, 1)]
 let data: GoldenData
 
 beforeEach(() => {
@@ -317,8 +319,8 @@ describe('a registry from before the right to back up', () => {
   })
 })
 
-describe('the registry of release 4d5fe09 with all formats', () => {
-  beforeEach(() => unpack('4d5fe09', 'formats'))
+describe.each(RELEASES.slice(2))('the registry of release %s with images and Python files', (commit) => {
+  beforeEach(() => unpack(commit, 'formats'))
 
   test('has a Raft log that gives the state in the backup byte for byte', expectLogGivesBackup)
 
@@ -344,3 +346,48 @@ describe('the registry of release 4d5fe09 with all formats', () => {
     await market(['cluster', 'verify'], endpoints)
   })
 })
+
+describe.each(RELEASES.slice(3))(
+  'the registry of release %s with plain files, Maven, Go and NuGet',
+  (commit) => {
+    beforeEach(() => unpack(commit, 'paths'))
+
+    test('has a Raft log that gives the state in the backup byte for byte', expectLogGivesBackup)
+
+    test.each([
+      ['the data folder of a member', startMember],
+      ['the backup', startRestored],
+    ])('gives each token the same answers from %s', async (_, start) => {
+      await using cluster = await start()
+      const { endpoints } = cluster
+      await market(['access', 'restored'], endpoints)
+      // This comes first, because the downloads below enter the history too.
+      for (const word of ['acme/app', 'org.outside:lib', '"team"'])
+        await expect
+          .poll(async () =>
+            JSON.stringify(
+              (await runCommand(['affected', 'TRIAL-2', '--who'], { endpoints, work: data.path('ggenhome') }))
+                .json,
+            ),
+          )
+          .toContain(word)
+
+      await using gateway = await startGateway(endpoints, new LogLines())
+      const get = (path: string, token: string) =>
+        fetch(gateway.publicUrl + path, { headers: { authorization: `Bearer ${token}` } })
+      const { reader, answers } = JSON.parse(data.text('record/paths.json'))
+      for (const [path, token, recorded] of answers) {
+        const answer = await get(path, token)
+        const hash = sha256Hex(new Uint8Array(await answer.arrayBuffer()))
+        expect([answer.status, answer.ok ? hash : null], path).toEqual(recorded)
+      }
+      for (const [path, word] of [
+        ['/maven/com/acme/core/1.1-SNAPSHOT/maven-metadata.xml', '120002-2'],
+        ['/maven/com/acme/maven-metadata.xml', 'tidy'],
+        ['/nuget/v3/content/acme.web/index.json', '1.0.0.1'],
+      ] as const)
+        expect(await (await get(path, reader)).text(), path).toContain(word)
+      await market(['cluster', 'verify'], endpoints)
+    })
+  },
+)

@@ -2,7 +2,7 @@ founders: 3
 replicas: 5
 image:
   repository: registry.example.org/ggen-market
-  tag: 0.2.0
+  tag: 0.3.0
   pullPolicy: Always
   pullSecrets: [registry]
 cluster:
