@@ -25,7 +25,7 @@ export const METHOD_ACCESS = {
   // The answer is encrypted.
   FindLogin: 'nothing',
   ListIssuers: 'nothing',
-  // A gateway must find the route of a request before it knows how that carries a token.
+  // A gateway must find the route of a request before it knows how that carries a token. Only its readers are told a folder.
   FindOldAddress: 'nothing',
   // The token is checked.
   FindIdentities: 'nothing',

@@ -470,3 +470,41 @@ test('a plan is refused if it has an address twice', async () => {
   )
   expect(json.error.message).toContain('"/repository/one" twice')
 })
+
+test.each(['private', 'guarded'])(
+  'a %s registry names the folder of an address only to those who read in it',
+  async (mode) => {
+    const { site, old, moveEdited, tokenOf } = await started()
+    old.add({ name: 'hr', format: 'file', readers: ['jane'] }).put('a', 'a')
+    old.add({ name: 'tools', format: 'file' })
+    await moveEdited(({ repositories: [hr] }) =>
+      Object.assign(hr, { folder: 'layoffs', restrict: ['file:layoffs/*'] }),
+    )
+    await site.command(`access mode ${mode}`)
+    const insider = { authorization: await tokenOf('clerk --service') }
+    const outsider = { authorization: await tokenOf('ci --service --role publisher') }
+    await site.command('access grant clerk reader file:layoffs/a')
+    const folderOf = async (name: string, headers = {}) => {
+      const answer = await fetch(
+        `${site.gateway.publicUrl}/ggen.marketplace.v1.UpstreamService/FindOldAddress`,
+        {
+          method: 'POST',
+          headers: { 'content-type': 'application/json', ...headers },
+          body: JSON.stringify({ path: old.pathOf(name) }),
+        },
+      )
+      return (await answer.json()).address.folder ?? ''
+    }
+    expect(await folderOf('hr', insider)).toBe('layoffs')
+    for (const headers of [outsider, {}, { 'ggen-names-version': '5' }])
+      expect(await folderOf('hr', headers)).toBe('')
+    expect(await folderOf('tools')).toBe(mode === 'private' ? '' : 'tools')
+
+    expect(await site.said('/repository/hr/a', { headers: insider })).toBe('200 a')
+    for (const path of ['/repository/hr/a', '/repository/hr/'])
+      expect(await site.said(path, { headers: outsider })).toMatch(/^404 (?!.*layoffs)/s)
+    expect(await site.said('/repository/hr/b', { ...putOf('b'), headers: outsider })).toMatch(
+      /^403 (?!.*layoffs)/s,
+    )
+  },
+)

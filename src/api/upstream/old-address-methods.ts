@@ -7,7 +7,7 @@ import {
 } from '../../model/old-address.js'
 import type { RegistryContext } from '../../registry/context.js'
 import { openView } from '../../registry/read-view.js'
-import { forOlderGateway } from '../../registry/upstream/old-address-lookup.js'
+import { forCaller, forOlderGateway } from '../../registry/upstream/old-address-lookup.js'
 import { usersOf } from '../../registry/upstream/old-address-users.js'
 import type { UpstreamServiceHandlers } from '../../rpc/gen/ggen/marketplace/v1/UpstreamService.js'
 import type { Sent } from '../../wire/message.js'
@@ -25,7 +25,8 @@ export function oldAddressMethods(
       await using view = await openView(registry, readDemandFromMessage(request), options)
       const found = view.upstreams.oldAddresses.find(({ path }) => isAtOrBelow(request.path, path))
       if (found === undefined) return {}
-      return { address: toMessage(isOlderGateway ? forOlderGateway(found, view) : found) }
+      const shown = isOlderGateway ? forOlderGateway(found, view) : forCaller(found, view, options.caller)
+      return { address: toMessage(shown) }
     })
   return {
     FindOldAddress: (call, callback) => {

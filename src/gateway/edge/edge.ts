@@ -37,7 +37,7 @@ export interface EdgeParts {
   readonly logger: Logger
   /** Known once the server listens. */
   readonly publicUrls: () => PublicUrls
-  readonly oldAddresses: Pick<OldAddresses, 'of'>
+  readonly oldAddresses: Pick<OldAddresses, 'of' | 'addFolder'>
 }
 
 /**
@@ -120,7 +120,17 @@ export class Edge {
       connections.endRequest()
     })
     reply.header('x-request-id', request.id).header('x-content-type-options', 'nosniff')
+    if (state.oldAddress !== undefined)
+      return state.hold(() => this.#admitAtOldAddress(request, reply, state))
     return state.hold(() => this.#admit(request, reply, state))
+  }
+
+  async #admitAtOldAddress(request: FastifyRequest, reply: FastifyReply, state: RequestState): Promise<void> {
+    await this.#admit(request, reply, state)
+    if (state.grant === undefined) return
+    // A token that does not count reads as anonymous.
+    const caller = state.grant.refusal === undefined ? state.caller() : this.parts.anonymous
+    await this.parts.oldAddresses.addFolder(request.raw, caller)
   }
 
   async #admit(request: FastifyRequest, reply: FastifyReply, state: RequestState): Promise<void> {

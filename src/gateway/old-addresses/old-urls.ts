@@ -30,6 +30,12 @@ export function linkedPath(address: OldAddress, path: string): string {
   return isAtOrBelow(path, base) ? address.path + path.slice(base.length) : path
 }
 
+/** Adds the folder of an address to a URL that was routed without it. */
+export function withFolder(address: OldAddress, url: string): string {
+  const base = baseOf({ ...address, folder: '' })
+  return baseOf(address) + url.slice(base.length)
+}
+
 function baseOf({ format, folder }: OldAddress): string {
   return `${OLD_LAYOUTS[format]?.base}${folder === '' ? '' : `/${folder}`}`
 }

@@ -87,7 +87,7 @@ export interface CallerCheckParts {
 const FAILURES = { perSecond: 0.5, burst: 20 } as const
 
 /** Methods that everybody may call, but that answer more to those who are known. */
-const TELLING_APART: ReadonlySet<ApiMethod> = new Set<ApiMethod>(['WhoAmI', 'Status'])
+const TELLING_APART: ReadonlySet<ApiMethod> = new Set<ApiMethod>(['WhoAmI', 'Status', 'FindOldAddress'])
 
 /** Methods that take larger blobs from a publisher. */
 const UPLOADING: ReadonlySet<ApiMethod> = new Set<ApiMethod>(['Upload', 'AppendBlobUpload', 'ChangeImage'])

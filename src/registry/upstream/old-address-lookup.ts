@@ -4,10 +4,20 @@ import type { OldAddress } from '../../model/old-address.js'
 import type { Namespace } from '../../model/package-id.js'
 import { toNamespaceOrPrefix } from '../../model/prefix-scope.js'
 import type { StateView } from '../../state/state-view.js'
+import type { Principal } from '../context.js'
+
+/** Returns an address without its folder, unless the caller can read something in that. */
+export function forCaller(address: OldAddress, view: StateView, caller: Principal | undefined): OldAddress {
+  if (address.folder === '') return address
+  const isPrivate = view.accessFacts().book.settings?.mode === 'private'
+  const readsRegistry = !isPrivate || caller?.known?.reads === true
+  const readsFolder = readsRegistry && view.visibility.seesPartOf(scopeOf(address.folder))
+  return readsFolder ? address : { ...address, folder: '' }
+}
 
 /**
  * A gateway of 0.2.0 does not say at which address a publish has arrived. So it gets an address with limited readers only if all that can be
- * published there lands in a restricted folder.
+ * published there lands in a restricted folder. It always asks anonymously, and cannot route without the folder.
  * @throws NOT_ALLOWED
  */
 export function forOlderGateway(address: OldAddress, view: StateView): OldAddress {
