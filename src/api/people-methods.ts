@@ -67,6 +67,7 @@ export function peopleMethods(
           index,
           extension,
         })),
+        tokensConfirmed: settings?.restoredIndex === undefined,
         backupsConfirmed: settings?.backupsConfirmed === true,
         ssoRules: (settings?.ssoRules ?? []).map((rule) => ({
           issuer: rule.issuer,

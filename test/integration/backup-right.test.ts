@@ -121,6 +121,10 @@ test('`access restored --log` takes away again what was taken away after the bac
   await must('login', there)
   expect(await must(`access restored --log ${path('log.json')}`, there)).toMatchObject({
     repeated: 6,
+    resumedAccess: expect.arrayContaining([
+      expect.stringMatching(/^bob: /),
+      `SSO at ${issuer.address}: hd=b`,
+    ]),
     resumedRules: [expect.stringContaining('@legal, rule old')],
   })
   expect((await must('team list', there)).teams).toMatchObject([{ members: [{ name: 'cy' }] }])

@@ -391,3 +391,24 @@ describe.each(RELEASES.slice(3))(
     })
   },
 )
+
+test('`access restored` shows who gets access, and at a terminal waits for a yes', async () => {
+  unpack('bffbdba')
+  await using cluster = await startRestored()
+  const place = { endpoints: cluster.endpoints, work: data.path('ggenhome') }
+  const answering = (answer: string) =>
+    runCommand(['access', 'restored'], { ...place, json: false, isTTY: true, ask: async () => answer })
+  const env = { GGEN_MARKET_TOKEN: /ggm_\w+/.exec(data.text('home/.npmrc'))?.[0] ?? '' }
+  const refusal = async () => (await runCommand(['info', 'acme/hello'], { ...place, env })).json.error?.reason
+
+  const { err } = await answering('n')
+  expect(err).toMatch(/admin: admin.*token \w{16} .*reader: reader.*webhook .*nothing was changed/s)
+  expect(await refusal()).toBe('KEY_REVOKED')
+  await market(['access', 'revoke', 'reader', '--yes'], cluster.endpoints)
+  expect((await answering('y')).err).not.toContain('reader: reader')
+  expect(await refusal()).toBeUndefined()
+  expect(await answering('n')).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('no token was suspended'),
+  })
+})

@@ -22,6 +22,7 @@ import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { cleanupLine } from './policy-cleanup.js'
 import { ruleLine } from './policy-retention.js'
+import { restoredAccess } from './restored-access.js'
 
 /** `ggen-market access restored [--log FILE]` */
 export const addRestoredCommand: AddCommand = (parent, context) => {
@@ -29,19 +30,22 @@ export const addRestoredCommand: AddCommand = (parent, context) => {
     .command('restored')
     .summary('Confirm the tokens after a restore')
     .description(
-      'Let the tokens of a registry that was restored from a backup be used again, and its retention rules and webhooks run again. With the output of `access log --json` from before the restore, first repeat the revocations and takedowns since the backup.',
+      'Let the tokens of a registry that was restored from a backup be used again, and its retention rules and webhooks run again. It shows who gets access, and asks at a terminal. With the output of `access log --json` from before the restore, first repeat the revocations and takedowns since the backup.',
     )
     .option('--log <file>', 'Output of `ggen-market access log --json`')
+    .option('--yes', 'Do not ask')
     .addHelpText('after', example('access restored --log access-log.json'))
     .action((options, command) => restored(context(command), options))
 }
 
-async function restored(context: CommandContext, { log }: { readonly log?: string }): Promise<void> {
+async function restored(
+  context: CommandContext,
+  { log, yes }: { readonly log?: string; readonly yes?: true },
+): Promise<void> {
   const logged = log === undefined ? [] : await changesIn(resolve(context.shell.workFolder, log))
   const { signer } = await context.signingKey(undefined, { make: false })
-  const { repeated, confirmed, rules } = await context.withCluster(async ({ access, people, policies }) => {
-    const rules = suspendedRules((await policies.list()).policies)
-    await confirmRules(context, rules)
+  const { repeated, confirmed, rules, holders } = await context.withCluster(async (client) => {
+    const { access, people, policies } = client
     // What the backup has needs no repeating, and may have been given back since.
     const kept = logged.length === 0 ? [] : await allEntries((page) => access.changes(page))
     const known = new Set(kept.map(({ signature }) => bytesToHex(signature)))
@@ -59,8 +63,16 @@ async function restored(context: CommandContext, { log }: { readonly log?: strin
       ...hiddenPrefixes(inBackup, lost),
     ])
       if (await repeat(change)) repeated++
+
+    const rules = suspendedRules((await policies.list()).policies)
+    const holders = await restoredAccess(client, Date.now())
+    if (holders.length > 0 && !context.output.json) {
+      for (const line of previewLines(holders, rules)) context.output.note(line)
+      // Without a terminal there is no answer, and the command goes on.
+      if (!yes && (await context.confirm('Go on?')) === false) throw notConfirmed(repeated)
+    }
     const { changed: confirmed } = await access.change(signer, { action: 'confirmTokens' })
-    return { repeated, confirmed, rules }
+    return { repeated, confirmed, rules, holders }
 
     async function withoutGains(change: AccessChange): Promise<AccessChange | undefined> {
       if (change.action === 'setSsoRule') return narrowed((await people.settings()).ssoRules, change)
@@ -82,7 +94,7 @@ async function restored(context: CommandContext, { log }: { readonly log?: strin
       }
     }
   })
-  context.output.result({ repeated, confirmed, resumedRules: rules }, [
+  context.output.result({ repeated, confirmed, resumedRules: rules, resumedAccess: holders }, [
     `${counted(repeated, 'revocation')} repeated`,
     confirmed ? 'tokens from before the restore can be used again' : 'no token was suspended',
     ...(rules.length === 0 ? [] : ['these retention rules run again:', ...indented(rules)]),
@@ -101,15 +113,25 @@ function indented(lines: readonly string[]): string[] {
   return lines.map((line) => `  ${line}`)
 }
 
-/** A wrong rule may be the reason for the restore. Scripts are not asked. @throws CANCELLED */
-async function confirmRules(context: CommandContext, rules: readonly string[]): Promise<void> {
-  if (rules.length === 0 || !context.output.interactive) return
-  for (const line of ['These retention rules will run again:', ...indented(rules)]) context.output.note(line)
-  if ((await context.confirm('Go on?')) !== false) return
-  throw new MarketplaceError({
+/** Somebody may have left since the backup, and a wrong rule may be the reason for the restore. */
+function previewLines(holders: readonly string[], rules: readonly string[]): string[] {
+  return [
+    'With this confirmation, these have access:',
+    ...indented(holders),
+    ...(rules.length === 0 ? [] : ['These retention rules will run again:', ...indented(rules)]),
+    'What was revoked after the last backup is back, unless --log has it. The keys of accounts work already.',
+    'Remove whoever has left: ggen-market access revoke NAME',
+  ]
+}
+
+function notConfirmed(repeated: number): MarketplaceError {
+  return new MarketplaceError({
     reason: 'CANCELLED',
-    message: 'nothing was changed',
-    help: 'remove a wrong rule first: ggen-market policy remove NAMESPACE RULE',
+    message:
+      repeated === 0
+        ? 'nothing was changed'
+        : `${counted(repeated, 'revocation')} repeated, and tokens stay suspended`,
+    help: 'first remove what must not come back: `ggen-market access revoke NAME`, `token revoke ID` or `policy remove NAMESPACE RULE`',
   })
 }
 

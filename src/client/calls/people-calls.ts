@@ -39,6 +39,8 @@ export interface ShownAccessSettings extends Reflected {
   readonly restrictedScopes: readonly string[]
   /** False while accounts and tokens from before cluster version 4 can take backups. */
   readonly backupsConfirmed: boolean
+  /** False from a restore until an admin confirms the tokens, and from nodes before 0.3.0. */
+  readonly tokensConfirmed: boolean
   /** The prefixes that are part of a namespace. */
   readonly links: readonly NamespaceLink[]
 }
@@ -105,6 +107,7 @@ export class PeopleCalls {
     return {
       ssoRules: answer.ssoRules.map((rule) => ({ ...rule, admins: rule.admins || undefined })),
       restrictedScopes: answer.restrictedScopes,
+      tokensConfirmed: answer.tokensConfirmed,
       backupsConfirmed: answer.backupsConfirmed,
       links: answer.links.map(({ prefix, namespace, index, extension }) => ({
         prefix: prefix as Namespace,

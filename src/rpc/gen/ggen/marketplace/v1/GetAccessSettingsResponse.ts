@@ -11,6 +11,7 @@ export interface GetAccessSettingsResponse {
   'restrictedScopes'?: (string)[];
   'backupsConfirmed'?: (boolean);
   'links'?: (_ggen_marketplace_v1_NamespaceLink)[];
+  'tokensConfirmed'?: (boolean);
 }
 
 export interface GetAccessSettingsResponse__Output {
@@ -20,4 +21,5 @@ export interface GetAccessSettingsResponse__Output {
   'restrictedScopes': (string)[];
   'backupsConfirmed': (boolean);
   'links': (_ggen_marketplace_v1_NamespaceLink__Output)[];
+  'tokensConfirmed': (boolean);
 }
