@@ -156,10 +156,14 @@ export function canRead({ nowMs }: AccessContext, { roles }: Pick<KeyHolder, 'ro
 export function isPublisher(context: AccessContext, holder: KeyHolder): boolean {
   const token = holder.key?.token
   const scopes = [...holder.roles, ...scopedRolesOf(token)].map(({ scope }) => scope)
-  return (
-    token?.purpose === undefined &&
-    scopes.some((scope) => includesRole(grantedRole(context, holder, scope), 'publisher'))
-  )
+  if (token?.purpose !== undefined) return false
+  const publishesIn = (scope: AccessScope): boolean =>
+    includesRole(grantedRole(context, holder, scope), 'publisher')
+  if (scopes.some(publishesIn)) return true
+  // A role in a namespace and a token for a format meet only in a linked prefix.
+  const links =
+    token === undefined ? [] : scopes.flatMap(({ namespace }) => linksOf(context.book.settings, namespace))
+  return links.some(({ prefix }) => publishesIn({ namespace: prefix }))
 }
 
 export function isAdmin(context: AccessContext, holder: KeyHolder): boolean {

@@ -119,7 +119,7 @@ describe('a prefix inside that of another namespace', () => {
 
   test('is hidden with the other one after it is unlinked, and can then be linked to that', async () => {
     await at.all(link('labs', 'cargo:acme-labs-*'), restrict('acme/'), unlink('labs', 'cargo:acme-labs-*'))
-    expect(readersOf('crates/acme-labs-a')).not.toContain('carl')
+    expect(readersOf('crates/acme-labs-a')).toEqual([])
     await at.all(link('acme', 'cargo:acme-labs-*'))
     expect(await at.publish('crates/acme-labs-a', 'bob')).toBe('ok')
   })

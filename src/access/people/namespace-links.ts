@@ -102,12 +102,19 @@ export function hasRestrictions(settings: LinkSettings | undefined): boolean {
 
 const restrictedLists = new WeakMap<LinkSettings, readonly Namespace[]>()
 
-/** Returns the restricted scopes, with the prefixes of restricted namespaces. The same settings give the same list. */
+/**
+ * Returns the restricted scopes, with each linked or unlinked prefix in them. Such a prefix can have other readers than the names around it.
+ * The same settings give the same list.
+ */
 export function allRestricted(settings: LinkSettings | undefined): readonly Namespace[] | undefined {
   if (settings?.links === undefined || settings.restricted === undefined) return settings?.restricted
   const known = restrictedLists.get(settings)
   if (known !== undefined) return known
-  const prefixes = settings.restricted.flatMap((each) => linksOf(settings, each).map(({ prefix }) => prefix))
+  const restricted = new Set<Namespace | undefined>(settings.restricted)
+  const isInside = (namespace: Namespace): boolean =>
+    restricted.has(restrictingLink(settings, { namespace })?.namespace) ||
+    namespacesOf({ namespace }).some((each) => restricted.has(each))
+  const prefixes = settings.links.map(({ prefix }) => prefix).filter(isInside)
   const all = [...new Set([...settings.restricted, ...prefixes])].sort()
   restrictedLists.set(settings, all)
   return all
