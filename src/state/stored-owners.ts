@@ -29,7 +29,7 @@ export class StoredOwners {
   refusal(ref: PackageRef, signers: readonly VerifiedKey[]): RefusedResult | undefined {
     const facts = this.accessFacts()
     const isNew = readPackage(this.reader, ref) === undefined || isHiddenFromSigners(facts, ref, signers)
-    const foreign = isNew ? checkNameIsOwn(this.reader, facts, ref) : undefined
+    const foreign = isNew ? checkNameIsOwn(this.reader, ref) : undefined
     return foreign ?? this.signerRefusal(ref, signers)
   }
 

@@ -77,7 +77,7 @@ afterAll(async () => {
   upstream.close().closeAllConnections()
 })
 
-/** Links as the library does. Unlike the command, it reserves nothing. */
+/** Links as the library does. Unlike the command, it signs no reservation. */
 async function link(team: string, prefix: string): Promise<void> {
   if (prefix.startsWith('@')) return
   await site.client.access.change(site.signer, {

@@ -17,15 +17,14 @@ export function parentsOf({ protocol, name }: Named): Named[] {
   return (FORMATS[protocol].nesting?.parentsOf(name) ?? []).map((parent) => ({ protocol, name: parent }))
 }
 
-/** Whether a reserved name, a linked or restricted prefix or a package of this registry lies below a name. */
+/** Whether a reserved name, a restricted prefix or a package of this registry lies below a name. */
 export async function hasPrivateNamesBelow(view: StateView, { protocol, name }: Named): Promise<boolean> {
   const { qualifiedName, canonicalName } = FORMATS[protocol]
   const qualified = qualifiedName(canonicalName(name))
   const start = withClosedGroup(qualified)
   const { settings } = view.accessFacts().book
   const restricted = allRestricted(settings) ?? []
-  const links = settings?.links ?? []
-  const patterns = [...view.upstreams.settings.reserved, ...restricted, ...links.map(({ prefix }) => prefix)]
+  const patterns = [...view.upstreams.settings.reserved, ...restricted]
   if (patterns.some((each) => each.startsWith(start))) return true
   const packages = await view.unfiltered.listPackages({ namespace: `${start}*`, limit: 2 })
   return packages.some(({ ref }) => packageKey(ref) !== qualified)

@@ -3,9 +3,7 @@ import { scopesOf } from '../../access/name-scopes.js'
 import { allRestricted, type LinkSettings } from '../../access/people/namespace-links.js'
 import type { NamePattern } from '../../access/upstream/upstream.js'
 import { isReserved, upstreamFor } from '../../access/upstream/upstream-names.js'
-import { unlessRefused } from '../../model/error.js'
 import { FORMATS, fileFormatNamed } from '../../model/format.js'
-import { parsePackageRef } from '../../model/package-id.js'
 import { isOfPackage, type UpstreamNamed } from '../../model/upstream-package.js'
 import type { StateView } from '../../state/state-view.js'
 import { scopeOfUpstreamName } from '../../state/upstream/stored-upstreams.js'
@@ -18,7 +16,6 @@ type Request = UpstreamNamed & { readonly version?: string }
 
 /** Why a request must not leave this registry. */
 export interface PrivateName {
-  /** A linked name counts as reserved. */
   readonly why: 'restricted' | 'reserved' | 'hosted'
   /** The name in the request, or the package that it lies in. */
   readonly name: string
@@ -59,17 +56,12 @@ function whyPrivate(
   reserved: readonly NamePattern[],
 ): PrivateName['why'] | undefined {
   const { settings } = view.accessFacts().book
-  const { restricted, linked } = privateScopesOf(settings)
   const folded = { ...of, name: of.name.toLowerCase() }
-  const isIn = (scopes: ReadonlySet<string | undefined>) =>
-    scopes.size > 0 &&
-    scopesOf(settings, scopeOfUpstreamName(folded)).some((each) => scopes.has(each?.toLowerCase()))
   if (view.upstreams.isRestricted(of)) return 'restricted'
   if (isReserved(reserved, of)) return 'reserved'
-  if (isIn(restricted)) return 'restricted'
+  if (isRestrictedInAnyCase(settings, folded)) return 'restricted'
   if (fileFormatNamed(of.protocol)?.keepsCase && isReserved(foldedPrefixes(reserved), folded))
     return 'reserved'
-  if (isIn(linked) && !isUnhidden(view, of)) return 'reserved'
   return isOwnName(view, of) ? 'hosted' : undefined
 }
 
@@ -77,27 +69,14 @@ function foldedPrefixes(patterns: readonly NamePattern[]): NamePattern[] {
   return patterns.filter((each) => each.endsWith('*')).map((each) => each.toLowerCase() as NamePattern)
 }
 
-/** Whether an admin has given this very name back to the upstream. */
-function isUnhidden(view: StateView, of: UpstreamNamed): boolean {
-  if (!isOfPackage(of)) return false
-  const ref = unlessRefused(() => parsePackageRef(FORMATS[of.protocol].qualifiedName(of.name)))
-  return ref !== undefined && view.upstreams.isUnhidden(ref)
-}
+const foldedLists = new WeakMap<readonly string[], ReadonlySet<string | undefined>>()
 
-/** Namespaces and prefixes, in lower case. `linked` has both ends of each link. */
-type PrivateScopes = Readonly<Record<'restricted' | 'linked', ReadonlySet<string>>>
-
-const NO_SETTINGS: LinkSettings = {}
-const privateScopes = new WeakMap<LinkSettings, PrivateScopes>()
-
-function privateScopesOf(settings = NO_SETTINGS): PrivateScopes {
-  const cached = privateScopes.get(settings)
-  if (cached !== undefined) return cached
-  const foldedSet = (scopes: readonly string[] = []) => new Set(scopes.map((each) => each.toLowerCase()))
-  const linked = settings.links?.flatMap(({ prefix, namespace }) =>
-    namespace === undefined ? [] : [prefix, namespace],
+function isRestrictedInAnyCase(settings: LinkSettings | undefined, folded: UpstreamNamed): boolean {
+  const restricted = allRestricted(settings)
+  if (restricted === undefined) return false
+  const scopes = foldedLists.get(restricted) ?? new Set(restricted.map((each) => each.toLowerCase()))
+  foldedLists.set(restricted, scopes)
+  return scopesOf(settings, scopeOfUpstreamName(folded)).some(
+    (each) => each && scopes.has(each.toLowerCase()),
   )
-  const scopes = { restricted: foldedSet(allRestricted(settings)), linked: foldedSet(linked) }
-  privateScopes.set(settings, scopes)
-  return scopes
 }

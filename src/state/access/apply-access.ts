@@ -1,5 +1,6 @@
 import type { AccessChange } from '../../access/access-change.js'
 import { checkMay, needsIssuerToken } from '../../access/access-rules.js'
+import type { AccessScope } from '../../access/access-scope.js'
 import { approvalOf } from '../../access/approved-members.js'
 import { holderOf, type KeyHolder, roleOfAccount } from '../../access/authority.js'
 import { notAllowed } from '../../access/change-refusal.js'
@@ -15,9 +16,11 @@ import {
 } from '../../access/people/self-grant.js'
 import { isPluginChange } from '../../access/plugin-change.js'
 import { isRetentionChange } from '../../access/policy-retention.js'
+import { toUpstreamPattern } from '../../access/upstream/upstream.js'
 import { isUpstreamChange } from '../../access/upstream/upstream-change.js'
 import type { AccessCommand } from '../../model/command.js'
-import { MarketplaceError } from '../../model/error.js'
+import { MarketplaceError, unlessRefused } from '../../model/error.js'
+import { SCOPES_CLUSTER_VERSION } from '../../model/prefix-scope.js'
 import { verifyAcceptance } from '../../trust/acceptance.js'
 import { keyIdOf } from '../../trust/public-key.js'
 import { type ApplyContext, accessFacts } from '../apply-context.js'
@@ -132,6 +135,7 @@ function makeSigned(
     // Versions that were checked by the rules before are checked again.
     noteRuleChange(writer, index)
     addUse(writer, change.scope.namespace, 0, 0)
+    if (context.clusterVersion >= SCOPES_CLUSTER_VERSION) reserveLinked(context, change.scope, change.prefix)
   }
   if (change.action === 'invite') replaceInvitations(context, change.name)
   if (change.action === 'setIssuer' || change.action === 'removeIssuer')
@@ -140,6 +144,20 @@ function makeSigned(
   if (changed) store.keepPublicKey(publicKey)
   if (token !== undefined) rememberSignIn(context, token, holder.keyId)
   return changed ? action : undefined
+}
+
+/** Keeps the names of a namespace from the upstreams, whichever program has linked them. An admin can release them again. */
+function reserveLinked(context: ApplyContext, { namespace }: AccessScope, prefix: string): void {
+  for (const pattern of [`@${namespace}/*`, prefix]) {
+    // The link is written already, so it stays if the list of reservations is full. The command reserves first, and is refused then.
+    unlessRefused(() =>
+      changeUpstreams(
+        context,
+        { action: 'reserveNames', packages: toUpstreamPattern(pattern, 'prefix') },
+        undefined,
+      ),
+    )
+  }
 }
 
 /**

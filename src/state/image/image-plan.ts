@@ -66,7 +66,7 @@ export function planImageChange(reader: StateReader, facts: AccessContext, reque
     refuse(checkSigners(reader, facts, ref, [signer], readOwnership(reader, ref)))
   const isPush = change.action === 'linkBlob' || change.action === 'putManifest'
   if (isPush && rows.repository() === undefined && !holdsCachedSboms(facts, ref))
-    refuse(checkNameIsOwn(reader, facts, ref))
+    refuse(checkNameIsOwn(reader, ref))
   if (!isPush && facts.book.key(signer.keyId)?.token?.noDelete) throw mayNotDelete(signer)
   switch (change.action) {
     case 'linkBlob':

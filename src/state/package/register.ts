@@ -62,7 +62,7 @@ export function applyRegister(context: ApplyContext, command: RegisterCommand): 
   const ownership = before === undefined ? readOwnershipOfNew(writer, id) : readOwnership(writer, id)
   const refusal =
     checkSpelling(before, id) ??
-    (before === undefined || isUnhidden(writer, id) ? checkNameIsOwn(writer, facts, id) : undefined) ??
+    (before === undefined || isUnhidden(writer, id) ? checkNameIsOwn(writer, id) : undefined) ??
     checkSigners(writer, facts, id, command.verifiedKeys, ownership)
   if (refusal !== undefined) return refusal
   const existing = before === undefined ? undefined : readVersion(writer, id)

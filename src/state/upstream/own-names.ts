@@ -1,6 +1,3 @@
-import type { AccessContext } from '../../access/access-store.js'
-import { scopesOf } from '../../access/name-scopes.js'
-import { linksOf } from '../../access/people/namespace-links.js'
 import type { Upstream } from '../../access/upstream/upstream.js'
 import { isReserved, patternFor, upstreamFor } from '../../access/upstream/upstream-names.js'
 import { MarketplaceError } from '../../model/error.js'
@@ -12,23 +9,15 @@ import { quoted } from '../../model/quoted.js'
 import { type RefusedResult, refused } from '../command-result.js'
 import { readUse } from '../policy/quota.js'
 import type { StateReader } from '../stored-value.js'
-import { isUnhidden } from './moved-packages.js'
 import { readUpstreamSettings } from './upstream-settings.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.
-
-/** The first cluster version in which a linked name needs no reservation. */
-const LINKS_RESERVE_CLUSTER_VERSION = 6
 
 /**
  * Refuses a new package or repository under a name that an upstream answers for. Otherwise whoever publishes here could replace a package that everybody
  * installs from there. The caller checks that the package is new, or unhidden.
  */
-export function checkNameIsOwn(
-  reader: StateReader,
-  facts: AccessContext,
-  ref: PackageRef,
-): RefusedResult | undefined {
+export function checkNameIsOwn(reader: StateReader, ref: PackageRef): RefusedResult | undefined {
   const { upstreams, reserved } = readUpstreamSettings(reader)
   if (upstreams.length === 0) return undefined
   if (isPath(ref)) return checkFolderIsOwn(upstreams, ref)
@@ -41,7 +30,6 @@ export function checkNameIsOwn(
     upstreamFor(upstreams, protocol, name) ??
     (isShort ? upstreamFor(upstreams, protocol, `library/${name}`) : undefined)
   if (upstream === undefined || isReserved(reserved, { protocol, name })) return undefined
-  if (isLinked(facts, ref) && !isUnhidden(reader, ref)) return undefined
   return refused({
     reason: 'NAME_NOT_RESERVED',
     field: 'metadata.id.name',
@@ -49,15 +37,6 @@ export function checkNameIsOwn(
     help: `an admin can reserve it for this registry: ggen-market upstream reserve '${patternFor({ protocol, name })}'`,
     details: { upstream: upstream.upstream },
   })
-}
-
-/** Whether a name is in a linked prefix, or in a namespace that has one. */
-function isLinked(
-  { book, storedAtVersion = LINKS_RESERVE_CLUSTER_VERSION }: AccessContext,
-  ref: PackageRef,
-): boolean {
-  if (storedAtVersion < LINKS_RESERVE_CLUSTER_VERSION) return false
-  return scopesOf(book.settings, ref).some((scope) => linksOf(book.settings, scope).length > 0)
 }
 
 /** An upstream of paths has the top folder of its name to itself, whatever is reserved. */
