@@ -1,6 +1,8 @@
 // Go takes an imported package from any module whose path begins the import path, and prefers the longest. So a module can stand in for
 // one above it or below it.
+
 import { grantedRole, holderOf, isRestricted } from '../../../access/authority.js'
+import { allRestricted } from '../../../access/people/namespace-links.js'
 import { includesRole } from '../../../access/role.js'
 import { upstreamFor } from '../../../access/upstream/upstream-names.js'
 import { MarketplaceError } from '../../../model/error.js'
@@ -79,7 +81,9 @@ async function checkPathsBelow(view: StateView, file: NewFile): Promise<void> {
 
 /** Returns how the paths of all linked and restricted prefixes begin, and those of the modules below one. */
 async function ownStarts(view: StateView, { name }: PackageRef): Promise<string[]> {
-  const { restricted = [], links = [] } = view.accessFacts().book.settings ?? {}
+  const { settings } = view.accessFacts().book
+  const restricted = allRestricted(settings) ?? []
+  const links = settings?.links ?? []
   const names: string[] = [...restricted, ...links.map(({ prefix }) => prefix)]
   for await (const { ref } of view.storedRecords(`${name}/*`)) names.push(ref.name)
   return names.filter((each) => each.startsWith(GO.prefix)).map(startOf)
