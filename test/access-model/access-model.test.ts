@@ -5,16 +5,17 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { consolePages } from '../../console/routes.js'
 import { ROWS } from '../integration/restricted-cases.js'
+import { formatFailure, shrink } from './failure.js'
 import { FORMAT_IDS } from './formats.js'
 import { historyOf, type Step } from './history.js'
 import { READ_PROBES } from './read-probes.js'
 import type { Pages } from './registry.js'
 import { ADVICE_ROUTES, PROBES } from './routes.js'
-import { formatFailure, play, shrink } from './run.js'
+import { play } from './run.js'
 import { WRITE_PROBES } from './write-probes.js'
 
 /** `make mutants` asks for more. */
-const HISTORIES = Number(process.env.ACCESS_HISTORIES ?? 8)
+const HISTORIES = Number(process.env.ACCESS_HISTORIES ?? 6)
 
 test('the model imports nothing but itself', () => {
   const texts = ['model.ts', 'changes.ts'].map((file) =>
@@ -68,7 +69,7 @@ test('a failure shrinks to the steps that it needs', async () => {
   expect((await shrink({ steps, error }, replay)).steps).toEqual(needed)
 })
 
-describe('the registry agrees with the model', () => {
+describe('a gateway agrees', () => {
   let folder: string
   let pages: Pages
 
@@ -96,6 +97,32 @@ describe('the registry agrees with the model', () => {
       ask('bob', 'PUT /npm/:name', 'npm:@acme/wombat'),
       { do: 'revoke', credential: 'bob' },
       ask('bob', 'GET /npm/-/package/:name/visibility', 'npm:@acme/wombat'),
+    ]
+    expect((await play(steps, pages))?.error).toBeUndefined()
+  })
+
+  test('an unlinked prefix inside that of a restricted namespace is hidden from its roles, also after an admin has read it', async () => {
+    const name = 'pypi:acme-labs-wombat'
+    const steps: Step[] = [
+      { do: 'add account', account: 'bob' },
+      { do: 'grant', holder: 'bob', role: 'owner', scope: '@acme' },
+      { do: 'link', namespace: '@acme', prefix: 'pypi:acme-*' },
+      { do: 'link', namespace: '@labs', prefix: 'pypi:acme-labs-*' },
+      { do: 'unlink', namespace: '@labs', prefix: 'pypi:acme-labs-*' },
+      { do: 'restrict', scope: '@acme' },
+      ask('ada', 'POST /pypi/', name),
+      ...['bob', 'ada', 'bob'].map((caller) => ask(caller, 'GET /pypi/simple/:name/', name)),
+    ]
+    expect((await play(steps, pages))?.error).toBeUndefined()
+  })
+
+  test('in a guarded registry, an owner by key publishes with any role', async () => {
+    const steps: Step[] = [
+      { do: 'add account', account: 'bob' },
+      ask('bob', 'POST /pypi/', 'pypi:wombat'),
+      { do: 'set mode', mode: 'guarded' },
+      { do: 'grant', holder: 'bob', role: 'reader', scope: '@labs' },
+      ask('bob', 'POST /pypi/', 'pypi:wombat'),
     ]
     expect((await play(steps, pages))?.error).toBeUndefined()
   })

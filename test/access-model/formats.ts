@@ -1,12 +1,11 @@
 // How each format spells names, and what its packages contain. The type check asks for an entry for each new format.
 import { hash } from 'node:crypto'
-import { parseAccessScope } from '../../src/access/access-scope.js'
 import { packTarGz } from '../../src/archive/tar-writer.js'
 import type { PackageManager } from '../../src/model/format.js'
-import { canonicalScope } from '../../src/model/typed-namespace.js'
 import { collect } from '../integration/package-fixture.js'
 import { wheelOf } from '../integration/wheel-fixture.js'
 import { moduleZipOf, nupkgOf } from '../integration/zip-fixtures.js'
+import { scopeOf } from './signed-changes.js'
 
 export type FormatId = PackageManager | 'oci'
 
@@ -127,7 +126,7 @@ export async function sampleOf(name: string, number: number): Promise<Sample> {
   const version = format.version?.(number) ?? `1.7.${number}`
   const text = `text${hash('sha256', name).slice(0, 12)}`
   const bytes = Buffer.from(await format.content(native, version, text))
-  const scope = parseAccessScope(canonicalScope(name))
+  const scope = scopeOf(name)
   const ref = { namespace: scope.namespace ?? '', name: scope.name ?? '' }
   return { name, native, ref, version, text, bytes, sha256: hash('sha256', bytes) }
 }

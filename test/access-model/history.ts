@@ -2,7 +2,7 @@
 import { SeededRandom } from '../sim/seeded-random.js'
 import { ADMIN, ANONYMOUS, applyChange, type Change, isPossible, newWorld, OUTSIDER } from './changes.js'
 import { formatOf } from './formats.js'
-import { mayPublish, mayRead, type World } from './model.js'
+import { mayEnter, mayPublish, mayRead, scopesInsideRestriction, type World } from './model.js'
 import { type ProbeKind, READS, WRITES } from './probe.js'
 import { applyQuestion, isAskable, type Question } from './question.js'
 import { RandomChanges } from './random-changes.js'
@@ -62,11 +62,12 @@ class HistoryWriter {
     this.#change(change)
     if (this.random.chance(10)) this.#steps.push({ do: 'restart the gateway' })
     const others = this.#callerOfEachKind().map((caller) => this.#anyQuestion(caller))
-    for (const question of this.#shuffled([...affected, ...others])) {
+    for (const question of this.#shuffled([...affected, ...others, ...this.#questionsNextToARight()])) {
       const isHidden =
         READS.includes(question.probe.kind) && !mayRead(this.#world, question.caller, question.name)
       // The caches then have the answer for somebody else.
-      if (isHidden && this.random.chance(300)) this.#ask({ ...question, caller: ADMIN })
+      if (isHidden && mayEnter(this.#world, question.caller) && this.random.chance(500))
+        this.#ask({ ...question, caller: ADMIN })
       this.#ask(question)
     }
   }
@@ -88,6 +89,22 @@ class HistoryWriter {
         .slice(0, 1)
         .map(({ caller, name }) => this.#question(caller, name, WRITES)),
     ]
+  }
+
+  /** A right is likeliest to reach too far next to where it holds. So a reader of one restricted name asks for a hidden one of that format. */
+  #questionsNextToARight(): Question[] {
+    const world = this.#world
+    const restricted = [...world.packages].filter(
+      (name) => scopesInsideRestriction(world, name) !== undefined,
+    )
+    for (const caller of this.#shuffled(this.#callers())) {
+      const formats = restricted.filter((name) => mayRead(world, caller, name)).map(formatOf)
+      const hidden = restricted.filter(
+        (name) => !mayRead(world, caller, name) && formats.includes(formatOf(name)),
+      )
+      if (hidden.length > 0) return [this.#question(caller, this.random.pick(hidden), READS)]
+    }
+    return []
   }
 
   #anyQuestion(caller: string): Question {

@@ -3,8 +3,10 @@ import { randomInt } from 'node:crypto'
 import { resolve } from 'node:path'
 import { consolePages } from '../../console/routes.js'
 import { Coverage } from './coverage.js'
+import { findWrongDecision } from './decisions.js'
+import { formatFailure, shrink } from './failure.js'
 import { historyOf } from './history.js'
-import { formatFailure, play, shrink } from './run.js'
+import { play } from './run.js'
 
 /** A run of this many histories must see each route allow and refuse. */
 const LONG_RUN_HISTORIES = 1_000
@@ -18,6 +20,11 @@ const coverage = new Coverage()
 console.log(`${histories} histories, beginning with seed ${firstSeed}`)
 for (let count = 1; count <= histories; count++) {
   const seed = firstSeed + count - 1
+  const wrongDecision = await findWrongDecision(seed)
+  if (wrongDecision !== undefined) {
+    console.log(formatFailure(seed, wrongDecision))
+    process.exit(1)
+  }
   const failure = await play(historyOf(seed), pages, coverage)
   if (failure !== undefined) {
     console.log(`seed ${seed} fails at step ${failure.steps.length}; shrinking`)

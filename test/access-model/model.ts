@@ -220,13 +220,7 @@ function publishesByRole(world: World, credential: Credential, name: string): bo
   return accountHas(world, credential, 'publisher', counted)
 }
 
-/** Outside the mode `open`, an owner by key uploads only if it is a publisher somewhere. The model leaves its other writes undecided. */
+/** In a guarded registry, an owner by key without any role can upload nothing, but can yank. The model does not tell these apart. */
 export function isWriteDecided(world: World, caller: string, name: string): boolean {
-  const credential = validCredential(world, caller)
-  if (credential === undefined || world.mode === 'open' || !mayPublish(world, caller, name)) return true
-  if (publishesByRole(world, credential, name)) return true
-  return (
-    credential.limits === undefined &&
-    grantsOf(world, credential.account).some(({ role }) => role !== 'reader')
-  )
+  return world.mode === 'open' || hasRole(world, caller) || !mayPublish(world, caller, name)
 }

@@ -58,8 +58,20 @@ export class RandomChanges {
       this.#grant('bob'),
       this.#grant(this.random.pick(['eve', TEAM])),
       ...optional.filter(() => this.random.chance(600)),
+      ...(this.random.chance(400) ? this.#nestedLinks() : []),
       this.#mode(),
     ]
+  }
+
+  /** Links prefixes within each other, with tokens from between the links, and hides some of them. */
+  #nestedLinks(): Change[] {
+    const { random } = this
+    const links = [...new Set(this.#prefixes)].flatMap((prefix): Change[] => {
+      const namespace = random.pick(NAMESPACES)
+      const next: Change = random.chance(300) ? { do: 'unlink', namespace, prefix } : this.#token()
+      return [{ do: 'link', namespace, prefix }, next]
+    })
+    return [...links, this.#restriction(), this.#restriction()]
   }
 
   next(): Change {

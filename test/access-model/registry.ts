@@ -1,10 +1,8 @@
 // A real node and a real gateway for one history.
-import { hash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { Agent, request as httpRequest, type IncomingMessage } from 'node:http'
 import { join } from 'node:path'
 import type { AccessChange } from '../../src/access/access-change.js'
-import { type AccessScope, parseAccessScope } from '../../src/access/access-scope.js'
 import { toAccountName } from '../../src/access/account-name.js'
 import { MarketplaceClient } from '../../src/client/marketplace-client.js'
 import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
@@ -13,35 +11,23 @@ import { Gateway, type GatewayOptions } from '../../src/gateway/gateway.js'
 import type { Signer } from '../../src/interface/crypto-verifier.js'
 import { CLUSTER_VERSION } from '../../src/model/command.js'
 import { NAMES_HEADER } from '../../src/model/names-header.js'
-import type { Namespace } from '../../src/model/package-id.js'
-import { canonicalScope } from '../../src/model/typed-namespace.js'
 import { silentLogger } from '../../src/runtime/logger.js'
 import { nodeClock } from '../../src/runtime/node-clock.js'
-import { Ed25519Signer } from '../../src/trust/signer.js'
 import { formatToken } from '../../src/trust/token-text.js'
 import { TestCluster } from '../integration/test-cluster.js'
-import { ADMIN, ANONYMOUS, type Change, SERVICE, TEAM } from './changes.js'
+import { seedOf, signerOf } from '../state/access.js'
+import { ADMIN, ANONYMOUS, type Change } from './changes.js'
 import type { FormatId } from './formats.js'
 import { type Answer, OLD_FOLDER, oldAddressOf, type Request } from './requests.js'
+import { accessChangeOf, FIRST_CHANGES, HOUR_MS, makerOf } from './signed-changes.js'
 
 export type Pages = GatewayOptions['pages']
 
-const HOUR_MS = 3_600_000
 const realNow = Date.now
 /** The search index commits only when a question needs it. */
 const NODE_SETTINGS = {
   GGEN_MARKET_SEARCH_COMMIT_MS: '10000',
   GGEN_MARKET_WAL_SEGMENT_BYTES: String(1024 * 1024),
-}
-
-const seedOf = (credential: string) => hash('sha256', credential, 'buffer')
-const signers = new Map<string, Ed25519Signer>()
-const scopeOf = (text: string): AccessScope => parseAccessScope(canonicalScope(text))
-
-function signerOf(credential: string): Ed25519Signer {
-  const signer = signers.get(credential) ?? Ed25519Signer.fromSeed(seedOf(credential))
-  signers.set(credential, signer)
-  return signer
 }
 
 /** It moves `Date.now` of the whole process, so only one may be open at a time. */
@@ -55,6 +41,7 @@ export class Registry implements AsyncDisposable {
   #port = ''
   #requests = 0
   #hour = 0
+  #index = 0
 
   private constructor(
     private readonly cluster: TestCluster,
@@ -74,87 +61,13 @@ export class Registry implements AsyncDisposable {
       { action: 'claimRegistry', name: toAccountName(ADMIN) },
       secret.trim(),
     )
-    await registry.#sign({ action: 'confirmBackups' })
-    await registry.#sign({ action: 'createTeam', name: toAccountName(TEAM) })
+    for (const change of FIRST_CHANGES) await registry.#sign(change)
     return registry
   }
 
   async change(change: Change): Promise<void> {
-    switch (change.do) {
-      case 'set mode':
-        return this.#sign({ action: 'setAccessMode', mode: change.mode })
-      case 'add account':
-        return this.#sign({
-          action: 'addAccount',
-          name: toAccountName(change.account),
-          kind: 'person',
-          publicKey: signerOf(change.account).publicKey,
-        })
-      case 'delete account':
-        return this.#sign({ action: 'endAccount', name: toAccountName(change.account) })
-      case 'join team':
-      case 'leave team': {
-        const action = change.do === 'join team' ? 'addTeamMember' : 'removeTeamMember'
-        return this.#sign({ action, team: toAccountName(TEAM), name: toAccountName(change.account) })
-      }
-      case 'grant': {
-        const untilMs = change.hours && Date.now() + change.hours * HOUR_MS
-        return this.#sign({
-          action: 'grantRole',
-          name: toAccountName(change.holder),
-          role: change.role,
-          scope: scopeOf(change.scope),
-          untilMs,
-        })
-      }
-      case 'withdraw':
-        return this.#sign({
-          action: 'withdrawRole',
-          name: toAccountName(change.holder),
-          scope: scopeOf(change.scope),
-        })
-      case 'create token':
-        return this.#createToken(change)
-      case 'revoke':
-        return this.#sign({ action: 'revokeKey', keyId: signerOf(change.credential).keyId })
-      case 'restrict':
-      case 'unrestrict':
-        return this.#sign({ action: `${change.do}Scope`, scope: scopeOf(change.scope) })
-      case 'link':
-      case 'unlink':
-        return this.#sign({
-          action: `${change.do}Prefix`,
-          scope: scopeOf(change.namespace),
-          prefix: change.prefix as Namespace,
-        })
-      case 'extend link': {
-        const { index } = await this.#admin.access.whoAmI()
-        return this.#sign({
-          action: 'extendLink',
-          scope: scopeOf(change.namespace),
-          prefix: change.prefix as Namespace,
-          untilIndex: index,
-        })
-      }
-      case 'wait an hour':
-        this.#hour++
-    }
-  }
-
-  async #createToken({ token, account, limits, hours }: Change & { do: 'create token' }): Promise<void> {
-    const [first, ...further] = limits.map(({ role, scope }) => ({ role, scope: scopeOf(scope) }))
-    const change = {
-      ...first,
-      action: account === SERVICE ? 'createServiceToken' : 'createToken',
-      name: toAccountName(account),
-      publicKey: signerOf(token).publicKey,
-      further: further.length === 0 ? undefined : further,
-      label: token,
-      untilMs: Date.now() + hours * HOUR_MS,
-    } as AccessChange
-    if (account === SERVICE || account === ADMIN) return this.#sign(change)
-    await using client = this.#clientOf(signerOf(account))
-    await client.access.change(signerOf(account), change)
+    if (change.do === 'wait an hour') this.#hour++
+    else await this.#sign(accessChangeOf(change, Date.now(), this.#index), makerOf(change))
   }
 
   async addOldAddress(format: FormatId): Promise<void> {
@@ -241,8 +154,10 @@ export class Registry implements AsyncDisposable {
     }
   }
 
-  async #sign(change: AccessChange): Promise<void> {
-    await this.#admin.access.change(signerOf(ADMIN), change)
+  async #sign(change: AccessChange, account = ADMIN): Promise<void> {
+    await using own = account === ADMIN ? undefined : this.#clientOf(signerOf(account))
+    const { index } = await (own ?? this.#admin).access.change(signerOf(account), change)
+    this.#index = index
   }
 
   #clientOf(signer: Signer | undefined): MarketplaceClient {

@@ -1,18 +1,13 @@
-// Plays a history against the registry and the model, and shrinks one in which they disagree.
+// Plays a history against the registry and the model.
 import { ADMIN, applyChange, isPossible, newWorld } from './changes.js'
 import type { Coverage } from './coverage.js'
+import type { Failure } from './failure.js'
 import { formatOf, type Sample, sampleOf } from './formats.js'
-import { formatStep, type Step } from './history.js'
+import type { Step } from './history.js'
 import type { ProbeContext, Send } from './probe.js'
 import { applyQuestion, disagreementOf, isAskable, leakOf, type Question, wasAllowed } from './question.js'
 import { type Pages, Registry } from './registry.js'
 import { type Answer, oldPathOf, requestOf } from './requests.js'
-
-export interface Failure {
-  /** The last one has failed. */
-  readonly steps: readonly Step[]
-  readonly error: Error
-}
 
 function wrongAnswer(message: string, { status, body }: Answer): Error {
   return new Error(message, { cause: `${status} ${body.replace(/^.*<main/s, '<main').slice(0, 1_500)}` })
@@ -108,32 +103,4 @@ class Player {
     }
     return { sample, asCaller, asAdmin, ask: (details) => asCaller(probe.route, details) }
   }
-}
-
-/** Leaves out ever smaller runs of steps, as long as the history still fails with the same message. */
-export async function shrink(
-  failure: Failure,
-  replay: (steps: readonly Step[]) => Promise<Failure | undefined>,
-): Promise<Failure> {
-  let shortest = failure
-  const tryOnly = async (isKept: (step: Step, at: number) => boolean) => {
-    const last = shortest.steps.length - 1
-    const found = await replay(shortest.steps.filter((step, at) => at === last || isKept(step, at)))
-    if (found?.error.message === failure.error.message) shortest = found
-  }
-  // Most failures need no earlier read.
-  await tryOnly((step) => step.do !== 'ask' || step.probe.kind === 'publish')
-  for (let size = Math.ceil(shortest.steps.length / 4); size >= 1; size = Math.floor(size / 2))
-    for (let end = shortest.steps.length - 1; end > 0; end -= size)
-      await tryOnly((_, at) => at < end - size || at >= end)
-  return shortest
-}
-
-export function formatFailure(seed: number, { steps, error }: Failure): string {
-  return [
-    `seed ${seed}: ${error.message}`,
-    ...steps.map((step, at) => `  ${at + 1}. ${formatStep(step)}`),
-    `  ${error.cause ?? error.stack}`,
-    `Replay it with: make access-model SEED=${seed} HISTORIES=1`,
-  ].join('\n')
 }

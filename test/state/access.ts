@@ -14,10 +14,13 @@ const signers = new Map<string, Signer>()
 
 /** The real key of somebody: the state verifies what these keys sign. */
 export function signerOf(who: string): Signer {
-  const seed = () => new Uint8Array(createHash('sha256').update(`seed of ${who}`).digest())
-  const signer = signers.get(who) ?? Ed25519Signer.fromSeed(seed())
+  const signer = signers.get(who) ?? Ed25519Signer.fromSeed(seedOf(who))
   signers.set(who, signer)
   return signer
+}
+
+export function seedOf(who: string): Uint8Array {
+  return new Uint8Array(createHash('sha256').update(`seed of ${who}`).digest())
 }
 
 export function realKey(who: string): VerifiedKey {
