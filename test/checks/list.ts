@@ -302,7 +302,7 @@ export const CHECKS: readonly Check[] = [
   mutants('consensus', ['src/raft', 'src/storage', 'src/runtime'], 420),
   mutants('node', ['src/node'], 150),
   mutants('state', ['src/state', 'src/model'], 380),
-  mutants('registry', ['src/registry', 'src/blob', 'src/access', 'src/webhooks', 'src/transparency'], 240),
+  mutants('registry', ['src/registry', 'src/blob', 'src/access', 'src/webhooks', 'src/transparency'], 420),
   mutants('edge', ['src/gateway', 'src/archive', 'src/upstream', 'src/trust', 'src/formats'], 120),
 
   // Real clients.

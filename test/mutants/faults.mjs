@@ -1,3 +1,4 @@
+import { ACCESS_FAULTS } from './access-faults.mjs'
 import { EDGE_FAULTS } from './edge-faults.mjs'
 
 /**
@@ -799,4 +800,5 @@ export const FAULTS = [
     replace: 'return true',
   },
   ...EDGE_FAULTS,
+  ...ACCESS_FAULTS,
 ]

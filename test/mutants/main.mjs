@@ -11,7 +11,8 @@ import { FAULTS } from './faults.mjs'
 const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
 const tree = join(root, '.build', `mutants-${process.pid}`)
 const seedsMax = Number(process.env.SEEDS_MAX ?? 300)
-const env = { ...process.env, NO_COLOR: '1' }
+// A run of the access model ends with the first history that fails.
+const env = { ACCESS_HISTORIES: '30', ...process.env, NO_COLOR: '1' }
 const soundSeeds = 10
 const firstSeeds = [1, 10_001, 20_001]
 /** No further search for a fault that has taken so long. */
@@ -45,9 +46,19 @@ function run(command, args) {
 function copyTree() {
   rmSync(tree, { recursive: true, force: true })
   mkdirSync(tree, { recursive: true })
-  for (const name of ['src', 'test', 'tsconfig.json', 'package.json', 'vitest.config.ts'])
+  for (const name of ['src', 'console', 'test', 'tsconfig.json', 'package.json', 'vitest.config.ts'])
     cpSync(join(root, name), join(tree, name), { recursive: true })
-  for (const name of ['node_modules', 'proto', 'native']) symlinkSync(join(root, name), join(tree, name))
+  for (const name of [
+    'node_modules',
+    'proto',
+    'native',
+    'docs',
+    'deploy',
+    'README.md',
+    'SECURITY.md',
+    'CHANGELOG.md',
+  ])
+    symlinkSync(join(root, name), join(tree, name))
   writeFileSync(
     join(tree, 'tsconfig.tools.json'),
     JSON.stringify({
