@@ -18,6 +18,7 @@ import {
   revocationsOf,
   stolenTakedowns,
 } from '../../trust/later-revocations.js'
+import { rulesForLostRetention } from '../../trust/lost-retention.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { cleanupLine } from './policy-cleanup.js'
@@ -61,6 +62,7 @@ async function restored(
       ...revocationsOf(lost),
       ...replacedKeys(inBackup, lost),
       ...hiddenPrefixes(inBackup, lost),
+      ...rulesForLostRetention(inBackup, lost),
     ])
       if (await repeat(change)) repeated++
 

@@ -19,6 +19,7 @@ import {
   revocationsOf,
   stolenTakedowns,
 } from '../../trust/later-revocations.js'
+import { rulesForLostRetention } from '../../trust/lost-retention.js'
 import { keyIdOf } from '../../trust/public-key.js'
 import type { ApplyContext } from '../apply-context.js'
 import type { KeyValueStore } from '../key-value-store.js'
@@ -36,7 +37,7 @@ import { changesSince } from './recorded-change.js'
 import { readAccessSettings, StateAccessStore } from './state-access-store.js'
 import { removeWebhook } from './webhooks.js'
 
-/** Nobody signs a repeated revocation. None of them stores its signer. */
+/** Nobody signs a repeated revocation. Only a retention rule stores its signer, and that one purges nothing. */
 const UNSIGNED = { text: '', publicKey: new Uint8Array(32), signature: new Uint8Array(64) }
 
 export interface RepeatedRevocations {
@@ -69,6 +70,7 @@ export async function repeatRevocations(
     ...revocationsOf(later.filter((each) => !stolen.includes(each))),
     ...replacedKeys(earlier, later),
     ...hiddenPrefixes(earlier, later),
+    ...rulesForLostRetention(earlier, later),
   ]
   const removals = ownerRemovals.filter((each) =>
     isAfterState(new WorkingSet(store), machine.logTimeMs, each),
