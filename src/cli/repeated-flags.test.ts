@@ -46,7 +46,8 @@ test('each flag of each command keeps both of two values, or is refused', async 
   expect(Object.fromEntries(outcomes)).toMatchObject({
     '--endpoint': 'refused',
     'policy cleanup --tags': 'refused',
-    'token create --scope': 'refused',
+    'token create --role': 'refused',
+    'token create --scope': 'kept',
     'start --port': 'refused',
     'serve --data': 'refused',
     'serve --member': 'kept',

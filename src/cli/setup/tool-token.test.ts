@@ -31,7 +31,8 @@ function contextOf({ claimed, account, days }: Registry): CommandContext {
     endpoints: () => ['a:1'],
     withIdentity: async () => ({ account: 'ada' }),
     signingKey: async () => ({ signer }),
-    withCluster: (action: (client: object) => Promise<unknown>) => action({ access }),
+    withCluster: (action: (client: object) => Promise<unknown>) =>
+      action({ access, people: { links: async () => ({ links: [] }) } }),
   } as unknown as CommandContext
 }
 

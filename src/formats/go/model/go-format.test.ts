@@ -9,7 +9,13 @@ import { escaped, modulePathProblem, PATH_LENGTH_MAX, unescaped } from './module
 test('a scope covers the module that it begins with, and no sibling with a longer name', () => {
   const scopes = (path: string) => namespacesOf({ name: `go:${path}` })
   expect(scopes('a.org/b')).toEqual(['go:a.org/b/*', 'go:a.org/*', 'go:*'])
-  expect(scopes('a.org/bc/d/e')).toEqual(['go:a.org/bc/d/*', 'go:a.org/bc/*', 'go:a.org/*', 'go:*'])
+  expect(scopes('a.org/bc/d/e')).toEqual([
+    'go:a.org/bc/d/e/*',
+    'go:a.org/bc/d/*',
+    'go:a.org/bc/*',
+    'go:a.org/*',
+    'go:*',
+  ])
   expect(foldName('go:a.org/B_c')).toBe('go:a.org/B_c/')
 })
 
