@@ -192,6 +192,7 @@ test('after --yes, the built-in rule goes on, and the advice of the refusal exte
 test('a grant names the token that it leaves out, and its advice makes one for both scopes', async () => {
   for (const name of ['front', 'wages']) await createNamespace(name)
   await site.command('access restrict @wages')
+  expect((await site.run('access unrestrict file:wages/', { json: false })).err).toContain('stays hidden')
   const wages = await service('wages-ci', '@wages')
   await service('front-ci', '@front')
   const { err } = await site.run('access grant front-ci reader @wages', { json: false })

@@ -171,7 +171,7 @@ async function unlink(
   yes: true | undefined,
 ): Promise<void> {
   const [namespace, prefix] = [parseNamespace(name), parsePrefix(text)]
-  await confirmDefaults(context, namespace, () => true, yes)
+  await confirmDefaults(context, namespace, () => true, yes, prefix)
   const { changed, index } = await context.changeAccess({
     action: 'unlinkPrefix',
     scope: { namespace },

@@ -1,4 +1,5 @@
-import { type AccessScope, formatAccessScope } from '../../access/access-scope.js'
+import { type AccessScope, formatAccessScope, parseAccessScope } from '../../access/access-scope.js'
+import { isRestricted } from '../../access/authority.js'
 import { displayNamespace } from '../../access/display-name.js'
 import { MarketplaceError } from '../../model/error.js'
 import { isPrefixScope, namespacesOf } from '../../model/prefix-scope.js'
@@ -52,9 +53,19 @@ async function restrict(context: CommandContext, text: string, restricted: boole
   context.output.result({ scope: formatAccessScope(scope), restricted, changed, index }, [
     `${isPrefix ? '' : '@'}${namespace} is ${restricted ? '' : 'not '}restricted${changed ? '' : ' (nothing changed)'}`,
   ])
+  if (!restricted && !context.output.json) await noteRestrictionAround(context, scope)
   if (restricted && !context.output.json)
     context.output.note(
       `to let an account or team read it: ggen-market access grant NAME reader ${isPrefix ? `'${namespace}'` : `@${namespace}`}`,
+    )
+}
+
+async function noteRestrictionAround(context: CommandContext, scope: AccessScope): Promise<void> {
+  const { links, restrictedScopes } = await context.withCluster(({ people }) => people.settings())
+  const restricted = restrictedScopes.flatMap((each) => parseAccessScope(each).namespace ?? [])
+  if (isRestricted({ settings: { links, restricted } }, scope))
+    context.output.note(
+      'it stays hidden, because it is in a restricted scope. To list those: ggen-market access restrict',
     )
 }
 

@@ -1,9 +1,10 @@
+import { displayNamespace } from '../../access/display-name.js'
 import { cleanupRuleOf } from '../../access/image-rules.js'
 import { isInScope } from '../../access/name-scopes.js'
 import { coversMadeAt } from '../../access/people/namespace-links.js'
 import { NO_CONDITIONS, type RetentionRule, SNAPSHOT_SCOPES } from '../../access/policy-retention.js'
 import type { PolicyScope } from '../../access/policy-scope.js'
-import { EVERYWHERE, formatPolicyScope } from '../../access/policy-scope.js'
+import { EVERYWHERE } from '../../access/policy-scope.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import { quoted, shellWord } from '../../model/quoted.js'
@@ -143,11 +144,11 @@ function outside(days: number): MarketplaceError {
 }
 
 function noRule(scope: PolicyScope, rule: string | undefined): MarketplaceError {
-  const name = formatPolicyScope(scope)
+  const name = displayNamespace(scope)
   return new MarketplaceError({
     reason: 'INVALID_ARGUMENT',
     field: rule === undefined ? 'purge_prereleases_days' : 'rule',
-    message: `${name} has no retention rule${rule === undefined ? '' : ` ${quoted(rule)}`}`,
-    help: `\`ggen-market policy list\` shows the rules. To try one: ggen-market policy preview ${shellWord(name)} --older-than 90d`,
+    message: `${name} has no retention rule${rule === undefined ? ' of its own' : ` ${quoted(rule)}`}`,
+    help: `\`ggen-market policy list\` shows the rules of the scopes around it, which may purge here. To try one: ggen-market policy preview ${shellWord(name)} --older-than 90d`,
   })
 }
