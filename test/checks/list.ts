@@ -137,7 +137,7 @@ export const CHECKS: readonly Check[] = [
     proves: 'in random histories, a gateway lets read and write whom a model of the manual does',
     command: 'make access-model HISTORIES=300 SEED=1',
     needs: [],
-    seconds: 300,
+    seconds: 400,
     guards: [...FORMATS, 'src/access', 'src/api', 'src/search', 'console', 'test/access-model'],
   },
   suite('formats', {

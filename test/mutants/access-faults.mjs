@@ -15,7 +15,6 @@ export const ACCESS_FAULTS = [
   },
   {
     name: 'the names of a namespace with links are free',
-    runner: AT_GATEWAY,
     file: AUTHORITY,
     find: 'return linksOf(settings, namespace).length === 0',
     replace: 'return true',
