@@ -36,6 +36,10 @@ export default defineConfig({
     alias: [
       // Vite would take its other build, and the packages that use it this one. Each knows only its own objects.
       { find: /^graphql$/, replacement: fileURLToPath(import.meta.resolve('graphql')) },
+      {
+        find: /^.*\/workers\/worker-file\.js$/,
+        replacement: fileURLToPath(new URL('test/workers/bundled-worker.ts', import.meta.url)),
+      },
       { find: /^ggen-marketplace$/, replacement: fileURLToPath(new URL('src/index.ts', import.meta.url)) },
       {
         find: /^ggen-marketplace\/(server|embedded|conformance|order|trust)$/,
@@ -50,6 +54,7 @@ export default defineConfig({
       new FailedTests(),
       ...(process.env.RECORD === '1' ? [new RecordTimes()] : []),
     ],
+    globalSetup: 'test/workers/setup.mjs',
     sequence: { sequencer: LongestFirst },
     pool: 'forks',
     // Tests of clusters often wait for a timeout, and leave their core free. There are port ranges for 16 workers.

@@ -31,11 +31,11 @@ const ROWS: Record<string, { code: readonly string[]; types?: readonly string[] 
   wire: { code: ['model'], types: ['rpc'] },
   webhooks: { code: ['access', 'model', 'runtime'], types: ['state', 'node'] },
   upstream: {
-    code: ['access', 'model', 'archive'],
+    code: ['access', 'model', 'archive', 'runtime/content/content-reader'],
     types: ['runtime'],
   },
   oidc: { code: ['model'], types: ['runtime'] },
-  plugin: { code: ['model'], types: ['runtime'] },
+  plugin: { code: ['model', 'workers/worker-file'], types: ['runtime'] },
   transparency: { code: ['state', 'trust', 'model', 'runtime'], types: ['node', 'rpc'] },
   registry: {
     code: [
@@ -71,9 +71,11 @@ const ROWS: Record<string, { code: readonly string[]; types?: readonly string[] 
       'rpc/named-method',
       'rpc/services',
       'wire/error-details',
+      'workers/worker-file',
     ],
     types: ['registry', 'rpc'],
   },
+  workers: { code: ['archive', 'plugin', 'runtime', 'upstream'] },
   config: { code: ['model', 'trust/transparency/cosignature'] },
   client: {
     code: [

@@ -1,11 +1,13 @@
 import { CARGO_LAYOUT } from '../formats/cargo/model/cargo-layout.js'
 import { FILE_LAYOUT } from '../formats/file/model/file-layout.js'
-import { inspectModule } from '../formats/go/archive/module-zip.js'
+import { goModIn, importPathsIn, inspectModule } from '../formats/go/archive/module-zip.js'
 import { GO_LAYOUT } from '../formats/go/model/go-layout.js'
 import { inspectMavenFile } from '../formats/maven/archive/maven-file.js'
+import { pluginPrefixIn } from '../formats/maven/archive/plugin-prefix.js'
+import { readPom } from '../formats/maven/archive/pom.js'
 import { MAVEN_LAYOUT } from '../formats/maven/model/maven-layout.js'
 import { NPM_LAYOUT } from '../formats/npm/model/npm-layout.js'
-import { inspectNupkg } from '../formats/nuget/archive/nupkg.js'
+import { inspectNupkg, nuspecIn, readNupkg } from '../formats/nuget/archive/nupkg.js'
 import { NUGET_LAYOUT } from '../formats/nuget/model/nuget-layout.js'
 import { inspectDistribution } from '../formats/pypi/archive/distribution.js'
 import { PYPI_LAYOUT } from '../formats/pypi/archive/pypi-layout.js'
@@ -19,6 +21,7 @@ import type { PackageId } from '../model/package-id.js'
 import { formatPackageId } from '../model/package-id.js'
 import { CONTENT_IDENTITY, contentFileName, contentMetadata } from '../model/path-contents.js'
 import { quoted } from '../model/quoted.js'
+import { defineReaders } from '../runtime/content/content-reader.js'
 import type { InspectedFile, StoredFile } from './stored-file.js'
 
 /** Reads and checks a file. @throws ARCHIVE_INVALID, MANIFEST_MISMATCH, LIMIT_EXCEEDED */
@@ -50,6 +53,20 @@ export async function inspectFile(id: PackageId, name: string, file: StoredFile)
     help: `name it ${expected}`,
   })
 }
+
+/** The readers of files. Nodes and gateways call them only through their pool. */
+export const FILE_READERS = defineReaders({
+  inspectFile,
+  inspectDistribution,
+  inspectMavenFile,
+  readPom,
+  pluginPrefixIn,
+  inspectModule,
+  goModIn,
+  importPathsIn,
+  readNupkg,
+  nuspecIn,
+})
 
 /** A format that is missing here has no old addresses, and is not imported from a repository manager. */
 export const OLD_LAYOUTS: Readonly<Partial<Record<PackageManager, OldLayout>>> = {

@@ -2,13 +2,9 @@ import type { FileHandle } from 'node:fs/promises'
 import { LIMITS } from '../model/limit.js'
 import type { PackageMetadata } from '../model/metadata.js'
 import type { AddedFile } from '../model/release-file.js'
+import type { StoredFile } from '../runtime/content/content-reader.js'
 
-/** Bytes that can be read from any offset: in memory, on a disk, or in the blob store. */
-export interface StoredFile {
-  readonly sizeBytes: number
-  /** Yields exactly these bytes. The range is inside the file. */
-  read(offset: number, lengthBytes: number): AsyncIterable<Uint8Array>
-}
+export type { StoredFile }
 
 export function fileInMemory(bytes: Uint8Array): StoredFile {
   return {

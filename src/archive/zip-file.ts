@@ -74,6 +74,7 @@ export async function* zippedFiles(
 /** A zip archive (PKWARE's APPNOTE), also one of more than 4 GiB. Each call must settle before the next, and may throw ZipDamage. */
 export class ZipArchive implements AsyncDisposable {
   private constructor(
+    private readonly file: StoredFile,
     private readonly cursor: Cursor,
     private readonly directory: Directory,
     private readonly records: Buffer,
@@ -92,7 +93,7 @@ export class ZipArchive implements AsyncDisposable {
       offset >= start
         ? tail.subarray(offset - start).subarray(0, bytes)
         : await readRange(file, offset, bytes)
-    return new ZipArchive(new Cursor(file, start, tail), directory, records)
+    return new ZipArchive(file, new Cursor(file, start, tail), directory, records)
   }
 
   *entries(): Generator<ZipEntry, void, undefined> {
@@ -127,6 +128,7 @@ export class ZipArchive implements AsyncDisposable {
       return { problem: `it has more than ${bytesMax} bytes` }
     if (entry.isEncrypted) return { problem: 'it is encrypted' }
     if (method !== 0 && method !== 8) return { problem: `it is compressed in an unusual way (${method})` }
+    this.file.countUnpacked?.(entry.bytes)
     const header = await this.cursor.read(offset, FILE_HEADER_BYTES)
     if (header?.readUInt32LE(0) !== FILE_HEADER) return { problem: 'the archive is damaged there' }
     const start = offset + FILE_HEADER_BYTES + header.readUInt16LE(26) + header.readUInt16LE(28)

@@ -5,6 +5,7 @@
 import { chmodSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { build } from 'rolldown'
+import { writeWorkers } from '../workers/build.mjs'
 import { BUNDLE, BUNDLE_OUTPUT } from './bundle-options.mjs'
 import { chunkPlan } from './chunk-plan.mjs'
 import { licensesOf } from './licenses.mjs'
@@ -39,6 +40,7 @@ const { output } = await build({
     },
   },
 })
+await writeWorkers(outFolder)
 // `npx ggen-market` in a checkout runs the file itself.
 chmodSync(join(outFolder, 'main.js'), 0o755)
 writeFileSync(join(outFolder, 'LICENSES.txt'), licensesOf(output))

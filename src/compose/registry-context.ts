@@ -19,7 +19,6 @@ import type { ReplicatedState } from '../node/replicated-state.js'
 import { PluginHost } from '../plugin/plugin-host.js'
 import type { RegistryContext } from '../registry/context.js'
 import { ImageDescriber } from '../registry/image/image-describer.js'
-import { SBOM_FUNCTIONS, SBOM_LIBRARY } from '../registry/inventory/component-lists.js'
 import { Inventory } from '../registry/inventory/inventory.js'
 import { PinnedPlugins } from '../registry/policy/pinned-plugins.js'
 import { DistrustedContent } from '../registry/publish/distrusted-content.js'
@@ -41,6 +40,7 @@ import type { DependencySolver } from '../resolver/solver.js'
 import { noPeers } from '../rpc/no-peers.js'
 import type { PeerTransport } from '../rpc/peer-transport.js'
 import type { Closers } from '../runtime/closers.js'
+import { WorkerPool } from '../runtime/content/worker-pool.js'
 import type { FileSystem } from '../runtime/file-system.js'
 import type { Logger } from '../runtime/logger.js'
 import type { MetricsCollector } from '../runtime/metrics.js'
@@ -49,7 +49,6 @@ import { nodeClock } from '../runtime/node-clock.js'
 import { nodeRandom } from '../runtime/node-random.js'
 import { NodeOutbound } from '../runtime/outbound/node-outbound.js'
 import { Semaphore } from '../runtime/semaphore.js'
-import { SideThread } from '../runtime/side-thread.js'
 import { Spool } from '../runtime/spool.js'
 import { withPrefixedNames } from '../search/prefixed-index.js'
 import type { SearchIndex } from '../search/search-index.js'
@@ -57,7 +56,8 @@ import type { KeyValueStore } from '../state/key-value-store.js'
 import { LOCAL_NODE } from '../storage/registry-secret.js'
 import { NativeVerifier } from '../trust/native-verifier.js'
 import { UpstreamClient } from '../upstream/upstream-client.js'
-import { DOCUMENT_FUNCTIONS, DOCUMENT_LIBRARY, UpstreamDocuments } from '../upstream/upstream-documents.js'
+import { UpstreamDocuments } from '../upstream/upstream-documents.js'
+import { workerFile } from '../workers/worker-file.js'
 
 /** What the blob store of a registry needs. */
 export interface BlobParts {
@@ -164,15 +164,11 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
   const openSpool = () => new Spool([temporaryFolder], LIMITS.largeBlobBytesMax)
   const upstreamFetches = new UpstreamFetches({ state, blobs, clock, random, logger, isMirror, openSpool })
   const upstreamUses = new VersionUses({ state, clock, random, logger })
-  const thread = closers.use(
-    'thread for large documents',
-    new SideThread(DOCUMENT_FUNCTIONS, DOCUMENT_LIBRARY),
+  const content = closers.use(
+    'content workers',
+    new WorkerPool({ workerFile: workerFile('content-worker'), clock }),
   )
-  const sbomThread = closers.use('thread for SBOMs', new SideThread(SBOM_FUNCTIONS, SBOM_LIBRARY))
-  const inventory = closers.use(
-    'inventory',
-    new Inventory({ state, blobs, thread: sbomThread, clock, logger }),
-  )
+  const inventory = closers.use('inventory', new Inventory({ state, blobs, content, clock, logger }))
   const plugins = closers.use(
     'plugins',
     new PluginHost({ logger, scopesOf: (ref) => scopesOf(state.applied.access, ref) }),
@@ -220,7 +216,8 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
     sharesStores: sources.sharesStores,
     outbound,
     upstreamClient,
-    upstreamDocuments: new UpstreamDocuments({ client: upstreamClient, clock, thread }),
+    upstreamDocuments: new UpstreamDocuments({ client: upstreamClient, clock, content }),
+    content,
     upstreamFetches,
     upstreamUses,
     ociClient,

@@ -17,10 +17,13 @@ import { isOciUrl, ociUrl } from '../formats/oci/gateway/oci-url.js'
 import { splitAddress } from '../model/address.js'
 import { FILE_FORMAT_IDS, FILE_FORMATS } from '../model/file-formats.js'
 import type { Clock } from '../runtime/clock.js'
+import type { ContentReader } from '../runtime/content/content-reader.js'
+import { WorkerPool } from '../runtime/content/worker-pool.js'
 import { listenError } from '../runtime/listen-error.js'
 import type { Logger } from '../runtime/logger.js'
 import type { SharedCache } from '../runtime/shared-cache.js'
 import type { Tracer } from '../runtime/tracer.js'
+import { workerFile } from '../workers/worker-file.js'
 import { ArchiveCache } from './cache/archive-cache.js'
 import { CachePurge } from './cache/cache-purge.js'
 import { ChangeFeed } from './cache/change-feed.js'
@@ -95,6 +98,12 @@ export interface GatewayParts {
   readonly clock: Clock
   readonly local: LocalPackages | undefined
   readonly archives: ArchiveCache
+  /** Runs a reader of content under a budget. The callers of one account take their turns together. See `ContentPool`. */
+  readContent<Read extends ContentReader['read']>(
+    caller: GatewayCaller,
+    reader: ContentReader<Read>,
+    ...input: Parameters<Read>
+  ): Promise<Awaited<ReturnType<Read>>>
   readonly purge: Pick<CachePurge, 'add'>
   readonly logins: LoginSessions
   readonly connect: Connect
@@ -188,6 +197,8 @@ export class Gateway implements AsyncDisposable {
       publicUrls,
       oldAddresses,
     })
+    const content = new WorkerPool({ workerFile: workerFile('content-worker'), clock })
+    app.addHook('onClose', () => content[Symbol.asyncDispose]())
     const parts: GatewayParts = {
       changes,
       authorizer,
@@ -207,6 +218,8 @@ export class Gateway implements AsyncDisposable {
       connect: options.connect,
       local: options.packages === undefined ? undefined : new LocalPackages(options.packages),
       stopping: connections.stopping,
+      readContent: (caller, reader, ...input) =>
+        content.run(authorizer.current(caller)?.account ?? '', reader, ...input),
       stateOf: (request) => edge.stateOf(request),
       callerOf: (request, authorization) => edge.stateOf(request).caller(authorization),
     }

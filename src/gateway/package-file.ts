@@ -178,6 +178,7 @@ export function storedFileOf(
   { counted: _, ...archive }: Archive,
 ): StoredFile {
   return {
+    sha256: archive.sha256,
     sizeBytes: archive.sizeBytes,
     async *read(from, lengthBytes) {
       if (lengthBytes === 0) return

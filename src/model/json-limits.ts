@@ -5,8 +5,7 @@ export interface JsonLimits {
 }
 
 /**
- * Counts the depth and the values of JSON without parsing it, in one pass and without memory. Uses nothing outside itself, so a side thread can
- * run it.
+ * Counts the depth and the values of JSON without parsing it, in one pass and without memory.
  * @returns the end of a sentence, such as `has more than 100 values`; undefined if the text is within the limits
  */
 export function exceededJsonLimit(text: Uint8Array, { depthMax, valuesMax }: JsonLimits): string | undefined {

@@ -52,7 +52,7 @@ export interface PluginThreadCall {
 }
 
 /**
- * Runs on the thread of a plugin, which gets this function as text. So it uses nothing outside itself.
+ * Runs on the thread of a plugin.
  *
  * Each call gets a new instance, so nothing that one call leaves behind can reach the next. The plugin has no file, no network, no real
  * clock and no real chance: equal input gives equal output on every node.

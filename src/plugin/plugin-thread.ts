@@ -4,13 +4,8 @@ import { Worker } from 'node:worker_threads'
 import { inWords } from '../model/duration.js'
 import type { LIMITS } from '../model/limit.js'
 import type { Logger } from '../runtime/logger.js'
-import {
-  type PluginThreadCall,
-  type PluginThreadData,
-  type PluginThreadMessage,
-  runPlugin,
-  type WasmModule,
-} from './plugin-program.js'
+import { workerFile } from '../workers/worker-file.js'
+import type { PluginThreadCall, PluginThreadData, PluginThreadMessage, WasmModule } from './plugin-program.js'
 import { ThreadTime } from './thread-time.js'
 
 /** What went wrong in a plugin, as the end of a sentence: `it ran longer than 2 seconds`. */
@@ -34,7 +29,6 @@ export interface PluginThreadOptions {
   readonly limits: PluginLimits
 }
 
-const PROGRAM = `(${runPlugin.toString()})(require)`
 /** For the objects of the thread itself. The memory of the plugin is apart. */
 const HEAP_MIB_MAX = 64
 /** A call that has worked for so long gets only what the others of the machine leave. Good ones are done by then. */
@@ -107,8 +101,7 @@ export class PluginThread implements AsyncDisposable {
       outputBytesMax: this.options.limits.pluginAnswerBytesMax,
       logLengthMax: LOG_LENGTH_MAX,
     }
-    const worker = new Worker(PROGRAM, {
-      eval: true,
+    const worker = new Worker(workerFile('plugin-worker'), {
       name: `plugin-${this.options.name}`,
       execArgv: [],
       env: {},

@@ -17,6 +17,7 @@ import type { PackageId } from '../model/package-id.js'
 import type { ReplicatedState } from '../node/replicated-state.js'
 import type { PluginHost } from '../plugin/plugin-host.js'
 import type { DependencySolver } from '../resolver/solver.js'
+import type { ContentPool } from '../runtime/content/content-reader.js'
 import type { Outbound } from '../runtime/outbound/outbound.js'
 import type { Runtime } from '../runtime/runtime.js'
 import type { Semaphore } from '../runtime/semaphore.js'
@@ -106,6 +107,8 @@ export interface RegistryContext extends Omit<Runtime, 'metrics'> {
   readonly inventory: Inventory
   /** Counts the search texts of this node. */
   readonly searches: PopularSearches
+  /** Reads what publishers and upstreams have sent. */
+  readonly content: ContentPool
   readonly solver: DependencySolver
   /** Limits how many dependency resolutions run at once, and how many wait. */
   readonly resolutions: Semaphore

@@ -1,30 +1,19 @@
-import type { exceededJsonLimit } from '../model/json-limits.js'
-import type { SideModules } from '../runtime/side-thread.js'
-
-/** What the readers of documents can call on the side thread. */
-export interface DocumentLibrary {
-  readonly documentText: typeof documentText
-  readonly exceededJsonLimit: typeof exceededJsonLimit
-}
+import { brotliDecompressSync, gunzipSync } from 'node:zlib'
+import { exceededJsonLimit } from '../model/json-limits.js'
 
 /**
  * Unpacks a document of an upstream, and checks that parsing it is affordable. The limits grow with the bytes that the upstream has sent, so
- * a small answer cannot cost as much as the largest real ones. Runs on a side thread, so it uses nothing outside itself.
+ * a small answer cannot cost as much as the largest real ones.
  * @param body as received, compressed as `encoding` says
  * @throws Error that names the limit
  */
-export function documentText(
-  { zlib, library }: SideModules,
-  body: Uint8Array,
-  encoding: string,
-  textBytesMax: number,
-): string {
+export function documentText(body: Uint8Array, encoding: string, textBytesMax: number): string {
   const bytesMax = Math.min(textBytesMax, 16 * 1024 * 1024 + 500 * body.length)
   const valuesMax = Math.min(8_000_000, 500_000 + 20 * body.length)
   let bytes = body
   try {
-    if (encoding === 'gzip') bytes = zlib.gunzipSync(body, { maxOutputLength: bytesMax })
-    if (encoding === 'br') bytes = zlib.brotliDecompressSync(body, { maxOutputLength: bytesMax })
+    if (encoding === 'gzip') bytes = gunzipSync(body, { maxOutputLength: bytesMax })
+    if (encoding === 'br') bytes = brotliDecompressSync(body, { maxOutputLength: bytesMax })
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code !== 'ERR_BUFFER_TOO_LARGE') throw cause
     throw new Error(`its ${body.length} bytes unpack to more than ${bytesMax}`, { cause })
@@ -32,7 +21,7 @@ export function documentText(
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString()
   const isHtml = /^\s*</.test(text)
   if (isHtml) return text
-  const exceeded = (library as DocumentLibrary).exceededJsonLimit(bytes, { depthMax: 1_000, valuesMax })
+  const exceeded = exceededJsonLimit(bytes, { depthMax: 1_000, valuesMax })
   if (exceeded !== undefined) throw new Error(`it ${exceeded}`)
   return text
 }

@@ -3,12 +3,13 @@
 import * as zlib from 'node:zlib'
 import { expect, test } from 'vitest'
 import { ScriptedUpstream, UPSTREAM } from '../../test/sim/scripted-upstream.js'
+import { newPool } from '../../test/workers/new-pool.js'
 import { readCargoSettings } from '../formats/cargo/upstream/cargo-settings.js'
 import { readIndexDocument } from '../formats/cargo/upstream/index-document.js'
 import { readNpmDocument } from '../formats/npm/upstream/npm-document.js'
 import { readSimplePage } from '../formats/pypi/upstream/pypi-page.js'
-import { SideThread } from '../runtime/side-thread.js'
-import { DOCUMENT_FUNCTIONS, DOCUMENT_LIBRARY, DOCUMENT_LIMITS } from './upstream-documents.js'
+import { DOCUMENT_LIMITS } from './upstream-documents.js'
+import { UPSTREAM_READERS } from './upstream-readers.js'
 import { isLicensed } from './upstream-rules.js'
 
 const PAGE = { url: 'https://example.org/simple/a/', type: '' }
@@ -17,10 +18,18 @@ const { textBytesMax } = DOCUMENT_LIMITS
 test.each(['npm.read', 'cargo.read', 'pypi.read'] as const)(
   '%s refuses a document that unpacks to too many bytes, values or levels',
   async (reader) => {
-    await using thread = new SideThread(DOCUMENT_FUNCTIONS, DOCUMENT_LIBRARY)
+    await using content = newPool()
     const params = { [zlib.constants.BROTLI_PARAM_QUALITY]: 4 }
     const read = (text: string) =>
-      thread.run(reader, zlib.brotliCompressSync(text, { params }), 'br', 'a', textBytesMax, PAGE)
+      content.run(
+        '',
+        UPSTREAM_READERS[reader],
+        zlib.brotliCompressSync(text, { params }),
+        'br',
+        'a',
+        textBytesMax,
+        PAGE,
+      )
     await expect(read(' '.repeat(20_000_000))).rejects.toThrow('unpack to more than')
     await expect(read(`{"a":[${'{},'.repeat(400_000)}1]}`)).rejects.toThrow(/more than \d+ values/)
     await expect(read('['.repeat(2_000))).rejects.toThrow('levels deep')
@@ -38,8 +47,7 @@ test.each([
 
 test('a crate is left out if its download address would repeat a long checksum', () => {
   const line = Buffer.from(JSON.stringify({ name: 'a', vers: '1.0.0', cksum: 'a'.repeat(257) }))
-  const modules = { zlib, library: DOCUMENT_LIBRARY }
-  expect(readIndexDocument(modules, line, 'identity', 'a', textBytesMax).versions).toEqual([])
+  expect(readIndexDocument(line, 'identity', 'a', textBytesMax).versions).toEqual([])
 })
 
 test('a license expression that is too deep or too long allows nothing', () => {
@@ -51,13 +59,7 @@ test('a license expression that is too deep or too long allows nothing', () => {
 
 test('an npm document loses times and tags that are texts instead of tables', () => {
   const body = Buffer.from(JSON.stringify({ name: 'a', time: 'xxx', 'dist-tags': 'xxx' }))
-  const { document } = readNpmDocument(
-    { zlib, library: DOCUMENT_LIBRARY },
-    body,
-    'identity',
-    'a',
-    textBytesMax,
-  )
+  const { document } = readNpmDocument(body, 'identity', 'a', textBytesMax)
   expect(JSON.parse(zlib.gunzipSync(document).toString())).toEqual({ name: 'a', versions: {} })
 })
 

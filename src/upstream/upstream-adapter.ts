@@ -1,16 +1,15 @@
 import type { StoredFile } from '../archive/stored-file.js'
 import type { CargoSettings } from '../formats/cargo/upstream/cargo-settings.js'
 import type { CachedVersion } from '../model/upstream-package.js'
-import type { SideModules } from '../runtime/side-thread.js'
+import type { ContentPool } from '../runtime/content/content-reader.js'
 import type { ReachedUpstream, UpstreamClient, UpstreamRequest, UpstreamResponse } from './upstream-client.js'
 import type { MergedPart, OfferedVersion, ReadDocument, Source } from './upstream-document.js'
 import type { UpstreamFailure } from './upstream-failure.js'
 
-/** The functions that work on the documents of a format. They run on a side thread, so they use nothing outside themselves. */
+/** The functions that work on the documents of a format. */
 export interface DocumentFunctions {
   /** Reads a body as it was received. Absent if the adapter reads only headers. */
   readonly read?: (
-    modules: SideModules,
     body: Uint8Array,
     encoding: string,
     name: string,
@@ -18,16 +17,11 @@ export interface DocumentFunctions {
     page: { readonly url: string; readonly type: string },
   ) => ReadDocument
   /** Finds a version in a document. @param template of download addresses, if the registry has one */
-  readonly find: (
-    modules: SideModules,
-    document: Uint8Array,
-    version: string,
-    template: string,
-  ) => Source | undefined
+  readonly find: (document: Uint8Array, version: string, template: string) => Source | undefined
   /** Joins the documents of a group. Absent if no two upstreams can have the same name. */
-  readonly merge?: (modules: SideModules, parts: readonly MergedPart[]) => Uint8Array
+  readonly merge?: (parts: readonly MergedPart[]) => Uint8Array
   /** Shrinks a document for callers that take no large answers. */
-  readonly reduce?: (modules: SideModules, document: Uint8Array) => Uint8Array
+  readonly reduce?: (document: Uint8Array) => Uint8Array
 }
 
 /** What nodes read from the archives of upstreams. An archive that they cannot read is cached all the same. */
@@ -53,7 +47,11 @@ export interface CachedContents {
     /** Whether a file needs no license. */
     isExempt(file: string): boolean
     /** @param fetch returns undefined for a file that no upstream has */
-    find(of: FileId, fetch: (id: FileId) => Promise<StoredFile | undefined>): Promise<string | undefined>
+    find(
+      of: FileId,
+      content: ContentPool,
+      fetch: (id: FileId) => Promise<StoredFile | undefined>,
+    ): Promise<string | undefined>
   }
 }
 
@@ -81,8 +79,6 @@ export interface UpstreamAdapter {
   /** Sent with the request for that. */
   readonly headers?: Readonly<Record<string, string>>
   readonly functions: DocumentFunctions
-  /** What those functions can call as `modules.library`, beside the {@link DocumentLibrary}. */
-  readonly library?: Readonly<Record<string, (...parameters: never[]) => unknown>>
   /** For registries without documents: makes one from the head of an answer. Returns undefined for a status that it does not expect. */
   readHead?(
     response: Pick<UpstreamResponse, 'status' | 'headers'>,

@@ -3,6 +3,7 @@ import type { AddressInfo } from 'node:net'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { expect, test, vi } from 'vitest'
 import { type Reply, ScriptedUpstream, UPSTREAM } from '../../test/sim/scripted-upstream.js'
+import { newPool } from '../../test/workers/new-pool.js'
 import { toNamePattern, toUpstreamName } from '../access/upstream/upstream.js'
 import { pause } from '../runtime/clock.js'
 import { silentLogger } from '../runtime/logger.js'
@@ -10,18 +11,11 @@ import { silentMetrics } from '../runtime/metrics.js'
 import { nodeClock } from '../runtime/node-clock.js'
 import { nodeRandom } from '../runtime/node-random.js'
 import { NodeOutbound } from '../runtime/outbound/node-outbound.js'
-import { SideThread } from '../runtime/side-thread.js'
 import { once } from '../runtime/streams.js'
 import { UPSTREAM_LIMITS, UpstreamClient } from './upstream-client.js'
-import {
-  DOCUMENT_FUNCTIONS,
-  DOCUMENT_LIBRARY,
-  DOCUMENT_LIMITS,
-  type FindOptions,
-  UpstreamDocuments,
-} from './upstream-documents.js'
+import { DOCUMENT_LIMITS, type FindOptions, UpstreamDocuments } from './upstream-documents.js'
 
-test('a large document is read on the side thread, and asked for once', async () => {
+test('a large document is read in a worker, and asked for once', async () => {
   const versions = {
     '1.0.0': { name: 'x', version: '1.0.0', scripts: { install: 'make' }, dist: { tarball: 'http://a/x' } },
   }
@@ -32,7 +26,7 @@ test('a large document is read on the side thread, and asked for once', async ()
   })
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   const outbound = new NodeOutbound()
-  await using thread = new SideThread(DOCUMENT_FUNCTIONS, DOCUMENT_LIBRARY)
+  await using content = newPool()
   const parts = {
     outbound,
     clock: nodeClock,
@@ -40,7 +34,7 @@ test('a large document is read on the side thread, and asked for once', async ()
     logger: silentLogger,
     metrics: silentMetrics,
   }
-  const documents = new UpstreamDocuments({ client: new UpstreamClient(parts), clock: nodeClock, thread })
+  const documents = new UpstreamDocuments({ client: new UpstreamClient(parts), clock: nodeClock, content })
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   const upstream = {
     upstream: toUpstreamName('u'),
@@ -130,9 +124,9 @@ test('a caller gives up on a long download, which goes on for the next one', asy
   expect(script.requests).toHaveLength(1)
 })
 
-test('only a large document goes to the side thread to find a version', async () => {
+test('only a large document goes to a worker to find a version', async () => {
   const script = new ScriptedUpstream()
-  using run = vi.spyOn(script.thread, 'run')
+  using run = vi.spyOn(script.content, 'run')
   for (const more of [0, 1]) {
     const text = documentWith('1.0.0').body.padEnd(DOCUMENT_LIMITS.smallTextBytesMax + more)
     expect(await new UpstreamDocuments(script).sourceOf(UPSTREAM, gzipSync(text), '1.0.0')).toBeDefined()
@@ -140,10 +134,10 @@ test('only a large document goes to the side thread to find a version', async ()
   }
 })
 
-test('a small answer that unpacks to a large document goes to the side thread', async () => {
+test('a small answer that unpacks to a large document goes to a worker', async () => {
   const text = documentWith('1.0.0').body.padEnd(DOCUMENT_LIMITS.smallTextBytesMax + 1)
   const { script, find } = scripted({ headers: { 'content-encoding': 'gzip' }, body: once(gzipSync(text)) })
-  using run = vi.spyOn(script.thread, 'run')
+  using run = vi.spyOn(script.content, 'run')
   expect([(await find()).kind, run.mock.calls.length]).toEqual(['document', 1])
 })
 

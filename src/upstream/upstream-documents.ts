@@ -1,39 +1,18 @@
 import { LRUCache } from 'lru-cache'
 import { readCargoSettings } from '../formats/cargo/upstream/cargo-settings.js'
 import { defined } from '../model/assert.js'
-import type { PackageManager } from '../model/format.js'
-import { exceededJsonLimit } from '../model/json-limits.js'
 import type { Clock } from '../runtime/clock.js'
-import type { SideThread } from '../runtime/side-thread.js'
-import { type DocumentLibrary, documentText } from './document-text.js'
+import type { ContentPool } from '../runtime/content/content-reader.js'
+import { upstreamSender } from '../runtime/content/content-reader.js'
 import type { Supply } from './group-documents.js'
 import { addressAt } from './look-up.js'
-import type { DocumentFunctions, DocumentRequests } from './upstream-adapter.js'
+import type { DocumentRequests } from './upstream-adapter.js'
 import { looksUpFiles, UPSTREAM_ADAPTERS } from './upstream-adapters.js'
 import type { UpstreamResponse as HttpResponse } from './upstream-client.js'
 import { type ReachedUpstream, readBody, type UpstreamClient } from './upstream-client.js'
 import type { MergedPart, ReadDocument } from './upstream-document.js'
 import { UpstreamFailure, unexpectedStatus } from './upstream-failure.js'
-
-/** What runs on the side thread, by format and job: `npm.read`. */
-export const DOCUMENT_FUNCTIONS = Object.fromEntries(
-  Object.entries(UPSTREAM_ADAPTERS).flatMap(([protocol, { functions }]) =>
-    Object.entries(functions).map(([job, run]) => [`${protocol}.${job}`, run]),
-  ),
-) as {
-  readonly [Job in keyof DocumentFunctions as `${PackageManager}.${Job}`]-?: NonNullable<
-    DocumentFunctions[Job]
-  >
-}
-
-/** What those functions call. */
-export const DOCUMENT_LIBRARY = {
-  ...Object.fromEntries(
-    Object.values(UPSTREAM_ADAPTERS).flatMap(({ library = {} }) => Object.entries(library)),
-  ),
-  documentText,
-  exceededJsonLimit,
-} satisfies DocumentLibrary
+import { UPSTREAM_READERS } from './upstream-readers.js'
 
 export const DOCUMENT_LIMITS = {
   /** A document is used for this long before the upstream is asked whether it is still right. */
@@ -85,7 +64,7 @@ interface Known {
 export interface DocumentParts {
   readonly client: Pick<UpstreamClient, 'get' | 'isDown' | 'lastFailure'>
   readonly clock: Clock
-  readonly thread: Pick<SideThread<typeof DOCUMENT_FUNCTIONS>, 'run' | 'runHere'>
+  readonly content: ContentPool
 }
 
 export interface FindOptions {
@@ -162,8 +141,11 @@ export class UpstreamDocuments {
     settings = () => this.#settingsOf(upstream, () => readCargoSettings(this.parts.client, upstream)),
   ) {
     const { protocol } = upstream
-    const find = (template = '') =>
-      this.#threadFor(document).run(`${protocol}.find`, document, version, template)
+    const reader = UPSTREAM_READERS[`${protocol}.find`]
+    const find = async (template = '') =>
+      isSmall(document)
+        ? reader.read(document, version, template)
+        : this.parts.content.run(upstreamSender(upstream.upstream), reader, document, version, template)
     return UPSTREAM_ADAPTERS[protocol].sourceOf({ find, upstream, settings })
   }
 
@@ -178,7 +160,12 @@ export class UpstreamDocuments {
     const isSame = ({ document, versions }: MergedPart, at: number) =>
       document === parts[at]?.document && versions.join() === parts[at].versions.join()
     if (last?.from.length === parts.length && last.from.every(isSame)) return last.merged
-    const document = await this.parts.thread.run(`${first.upstream.protocol}.merge`, parts)
+    const { upstream, protocol } = first.upstream
+    const document = await this.parts.content.run(
+      upstreamSender(upstream),
+      UPSTREAM_READERS[`${protocol}.merge`],
+      parts,
+    )
     // Tags come from the first upstream alone.
     const later = supplies.slice(1).flatMap(({ versions }) => versions.map((each) => ({ ...each, tags: [] })))
     const merged = { document, versions: [...first.versions, ...later] }
@@ -190,16 +177,14 @@ export class UpstreamDocuments {
   async reduced(protocol: ReachedUpstream['protocol'], document: Uint8Array): Promise<Uint8Array> {
     if (UPSTREAM_ADAPTERS[protocol].functions.reduce === undefined) return document
     const reduced =
-      this.#reduced.get(document) ?? (await this.parts.thread.run(`${protocol}.reduce`, document))
+      this.#reduced.get(document) ??
+      (await this.parts.content.run(
+        upstreamSender(protocol),
+        UPSTREAM_READERS[`${protocol}.reduce`],
+        document,
+      ))
     this.#reduced.set(document, reduced)
     return reduced
-  }
-
-  /** @param document one that this node has compressed, so its last four bytes truly state the size of its text */
-  #threadFor(document: Uint8Array): Pick<DocumentParts['thread'], 'run'> {
-    const { thread } = this.parts
-    const textBytes = Buffer.from(document.subarray(-4)).readUInt32LE()
-    return textBytes > DOCUMENT_LIMITS.smallTextBytesMax ? thread : { run: thread.runHere.bind(thread) }
   }
 
   #within(
@@ -290,19 +275,21 @@ export class UpstreamDocuments {
   async #readBody(upstream: ReachedUpstream, name: string, response: HttpResponse): Promise<ReadDocument> {
     const { status, headers } = response
     const { mayExpand } = UPSTREAM_ADAPTERS[upstream.protocol]
-    const read = `${upstream.protocol}.read` as const
+    const reader = UPSTREAM_READERS[`${upstream.protocol}.read`]
     if (status !== 200) throw unexpectedStatus(upstream, name, status)
     const body = await readBody(upstream, response, DOCUMENT_LIMITS.bodyBytesMax)
     const encoding = String(headers['content-encoding'] ?? 'identity')
     const page = { url: response.url, type: String(headers['content-type']) }
-    const { thread } = this.parts
     const { smallTextBytesMax, textBytesMax } = DOCUMENT_LIMITS
-    const readAside = () => thread.run(read, body, encoding, name, textBytesMax, page)
-    // A body that unpacks to more fails here, and gets its real limit on the side thread.
-    const reading =
-      mayExpand || body.length > smallTextBytesMax
-        ? readAside()
-        : thread.runHere(read, body, encoding, name, smallTextBytesMax, page).catch(readAside)
+    const inPlace = async () => reader.read(body, encoding, name, smallTextBytesMax, page)
+    const inWorker = async () => {
+      const sender = upstreamSender(upstream.upstream)
+      const read = await this.parts.content.run(sender, reader, body, encoding, name, textBytesMax, page)
+      // The document is cached, and must not keep the whole message of the worker in memory.
+      return { ...read, document: new Uint8Array(read.document) }
+    }
+    // A body that unpacks to more fails in place, and gets its real limit in the worker.
+    const reading = mayExpand || body.length > smallTextBytesMax ? inWorker() : inPlace().catch(inWorker)
     return reading.catch((cause: Error) => {
       const why = `asked for ${name}, it gives an answer of no use: ${cause.message}`
       throw new UpstreamFailure(upstream, why, { cause })
@@ -319,6 +306,11 @@ export class UpstreamDocuments {
     this.#settings.set(key, { settings, askedMs })
     return settings
   }
+}
+
+/** @param document one that this node has compressed, so its last four bytes truly state the size of its text */
+function isSmall(document: Uint8Array): boolean {
+  return Buffer.from(document.subarray(-4)).readUInt32LE() <= DOCUMENT_LIMITS.smallTextBytesMax
 }
 
 /** Returns undefined unless a status says that an upstream lacks what was asked for. */

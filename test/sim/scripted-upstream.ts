@@ -4,17 +4,9 @@ import { pause } from '../../src/runtime/clock.js'
 import { silentLogger } from '../../src/runtime/logger.js'
 import { MemoryMetrics } from '../../src/runtime/memory-metrics.js'
 import type { OutboundDownload, OutboundStream } from '../../src/runtime/outbound/outbound.js'
-import { SideThread } from '../../src/runtime/side-thread.js'
 import { type ReachedUpstream, UpstreamClient } from '../../src/upstream/upstream-client.js'
-import {
-  DOCUMENT_FUNCTIONS,
-  DOCUMENT_LIBRARY,
-  type DocumentParts,
-} from '../../src/upstream/upstream-documents.js'
+import type { DocumentParts } from '../../src/upstream/upstream-documents.js'
 import { SimClock } from './sim-clock.js'
-
-const thread = new SideThread(DOCUMENT_FUNCTIONS, DOCUMENT_LIBRARY)
-const runHere = thread.runHere.bind(thread)
 
 export const UPSTREAM: ReachedUpstream = {
   upstream: toUpstreamName('main'),
@@ -53,8 +45,10 @@ export class ScriptedUpstream {
     metrics: this.metrics,
   })
 
-  /** Runs the functions of the side thread at once. */
-  readonly thread: DocumentParts['thread'] = { run: runHere, runHere }
+  /** Runs every reader at once, on this thread. */
+  readonly content: DocumentParts['content'] = {
+    run: async (_, { read }, ...input): Promise<never> => read(...input) as never,
+  }
 
   /** Sets the next replies. The last one repeats. */
   reply(...replies: Reply[]): this {

@@ -5,6 +5,7 @@ import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { basename, join, relative, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'rolldown'
+import { bundleWorker } from '../../workers/build.mjs'
 import { BUNDLE, BUNDLE_OUTPUT } from '../bundle-options.mjs'
 import { licensesOf } from '../licenses.mjs'
 import { LICENSE_FILES, tarballOf } from './tarball.mjs'
@@ -67,7 +68,7 @@ const [command, extism] = await build([
     output: { ...BUNDLE_OUTPUT, format: 'cjs', entryFileNames: 'extism.cjs' },
   },
 ])
-const chunks = [...command.output, ...extism.output]
+const chunks = [...command.output, ...extism.output, await bundleWorker('src/workers/plugin-worker.ts')]
 const { name, version, license, type, engines, bin } = JSON.parse(read('package.json'))
 const description = `The command line of ${name}, without the server`
 const tarball = await tarballOf(

@@ -9,6 +9,7 @@ import type { PackageVersion } from '../../model/metadata.js'
 import { versionsOf, withoutPrefix } from '../../model/name-prefix.js'
 import type { PackageRef } from '../../model/package-id.js'
 import type { Version } from '../../model/version.js'
+import type { ContentReader } from '../../runtime/content/content-reader.js'
 import type { Cached } from '../cache/package-cache.js'
 import type { GatewayCaller } from '../callers.js'
 import type { GatewayParts } from '../gateway.js'
@@ -86,7 +87,7 @@ export class ManifestCache {
     sizeCalculation: ({ length }) => length + ENTRY_BYTES,
   })
 
-  constructor(private readonly parts: Pick<GatewayParts, 'local' | 'archives' | 'purge'>) {
+  constructor(private readonly parts: Pick<GatewayParts, 'local' | 'archives' | 'purge' | 'readContent'>) {
     parts.purge.add(() => this.#known.clear())
   }
 
@@ -94,11 +95,12 @@ export class ManifestCache {
   async find(
     caller: GatewayCaller,
     archive: Archive,
-    read: (file: StoredFile) => Promise<Uint8Array>,
+    reader: ContentReader<(file: StoredFile) => Promise<Uint8Array>>,
   ): Promise<Buffer> {
     const known = this.#known.get(archive.sha256)
     if (known !== undefined) return known
-    const manifest = Buffer.from(unshared(await read(storedFileOf(this.parts, caller, archive))).buffer)
+    const bytes = await this.parts.readContent(caller, reader, storedFileOf(this.parts, caller, archive))
+    const manifest = Buffer.from(unshared(bytes).buffer)
     this.#known.set(archive.sha256, manifest)
     return manifest
   }

@@ -1,16 +1,10 @@
 import { expect, test } from 'vitest'
 import { blobOf } from '../../../test/integration/image-fixture.js'
 import { cycloneDxOf } from '../../../test/integration/sbom-fixture.js'
+import { newPool } from '../../../test/workers/new-pool.js'
 import { SBOM_LIMITS } from '../../formats/oci/archive/sbom.js'
-import { SideThread } from '../../runtime/side-thread.js'
 import { once } from '../../runtime/streams.js'
-import {
-  type ComponentListParts,
-  ComponentLists,
-  INVENTORY_LIMITS,
-  SBOM_FUNCTIONS,
-  SBOM_LIBRARY,
-} from './component-lists.js'
+import { type ComponentListParts, ComponentLists, INVENTORY_LIMITS } from './component-lists.js'
 
 const publisherOf = (namespace: string) => ({ namespace, isScanner: false })
 const scannerOf = (namespace: string) => ({ namespace, isScanner: true })
@@ -20,8 +14,8 @@ function newLists(limits: object) {
   const blobs = {
     read: async (digest: string) => ({ body: once(stored.get(digest) as Buffer) }),
   } as unknown as ComponentListParts['blobs']
-  const thread = new SideThread(SBOM_FUNCTIONS, SBOM_LIBRARY)
-  const lists = new ComponentLists({ blobs, thread, limits: { ...INVENTORY_LIMITS, ...limits } })
+  const content = newPool()
+  const lists = new ComponentLists({ blobs, content, limits: { ...INVENTORY_LIMITS, ...limits } })
   const read = (names: string[], share = publisherOf('acme'), padding = '') => {
     const { sha256, bytes } = blobOf(
       JSON.stringify(cycloneDxOf(names.map((name) => `pkg:npm/${name}@1.0.0`))) + padding,
@@ -29,7 +23,7 @@ function newLists(limits: object) {
     stored.set(sha256, bytes)
     return lists.of({ digest: sha256, sizeBytes: bytes.length }, share)
   }
-  return { lists, read, [Symbol.asyncDispose]: () => thread[Symbol.asyncDispose]() }
+  return { lists, read, [Symbol.asyncDispose]: () => content[Symbol.asyncDispose]() }
 }
 
 test.each([{ componentsMax: 2 }, { entriesMax: 3 }, { componentCharactersMax: 30 }])(
@@ -44,7 +38,7 @@ test.each([{ componentsMax: 2 }, { entriesMax: 3 }, { componentCharactersMax: 30
   },
 )
 
-test('a large SBOM is read on the side thread, and one above the limit not at all', async () => {
+test('a large SBOM is read in a worker, and one above the limit not at all', async () => {
   await using made = newLists({})
   const [large, small] = [await made.read(['a'], undefined, ' '.repeat(300_000)), await made.read(['a'])]
   expect(large.components[0]).toBe(small.components[0])

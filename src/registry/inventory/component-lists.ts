@@ -1,14 +1,10 @@
-import { readSbom, SBOM_LIMITS, type SbomContent } from '../../formats/oci/archive/sbom.js'
+import { readSbom, SBOM_LIMITS, SBOM_READERS, type SbomContent } from '../../formats/oci/archive/sbom.js'
 import type { Digest } from '../../model/content-hash.js'
-import { exceededJsonLimit } from '../../model/json-limits.js'
+import { hasReason } from '../../model/error.js'
 import { type Component, readPackageUrl } from '../../model/package-url.js'
-import type { SideThread } from '../../runtime/side-thread.js'
 import type { RegistryContext } from '../context.js'
 import { readWhole } from '../image/manifest-bytes.js'
 import { type Share, toEvict } from './memory-shares.js'
-
-export const SBOM_FUNCTIONS = { readSbom }
-export const SBOM_LIBRARY = { exceededJsonLimit }
 
 /** What one node keeps in memory, of all SBOMs together. */
 export const INVENTORY_LIMITS = {
@@ -20,7 +16,7 @@ export const INVENTORY_LIMITS = {
 } as const
 
 /** A smaller SBOM is read on the main thread. */
-const SIDE_THREAD_BYTES_MIN = 256 * 1024
+const WORKER_BYTES_MIN = 256 * 1024
 
 /** The components of one SBOM. If it is evicted, it loses them and gets a problem. */
 export interface ComponentList {
@@ -37,8 +33,7 @@ interface HeldList extends ComponentList {
 
 const NO_ROOM = 'does not fit into the memory that a node has for all SBOMs'
 
-export interface ComponentListParts extends Pick<RegistryContext, 'blobs'> {
-  readonly thread: SideThread<typeof SBOM_FUNCTIONS>
+export interface ComponentListParts extends Pick<RegistryContext, 'blobs' | 'content'> {
   readonly limits?: Record<keyof typeof INVENTORY_LIMITS, number>
 }
 
@@ -103,7 +98,7 @@ export class ComponentLists {
   }
 
   async #read(digest: Digest, share: Share): Promise<ComponentList> {
-    const content = await this.#parse(await readWhole(this.parts, digest))
+    const content = await this.#parse(await readWhole(this.parts, digest), share)
     const urls = 'packageUrls' in content ? content.packageUrls : []
     // That is not remembered, because there may be room later.
     if (!this.#makeRoom(urls, share)) return unread(NO_ROOM)
@@ -147,13 +142,17 @@ export class ComponentLists {
     )
   }
 
-  #parse(bytes: Uint8Array): Promise<SbomContent> {
-    const { thread } = this.parts
+  /** @throws OVERLOADED */
+  async #parse(bytes: Uint8Array, { namespace = '' }: Share): Promise<SbomContent> {
     const isGzip = bytes[0] === 0x1f
-    if (bytes.length < SIDE_THREAD_BYTES_MIN && !isGzip) return thread.runHere('readSbom', bytes, SBOM_LIMITS)
-    return thread
-      .run('readSbom', bytes, SBOM_LIMITS)
-      .catch((error: Error) => ({ problem: `cannot be read: ${error.message}` }))
+    if (bytes.length < WORKER_BYTES_MIN && !isGzip) return readSbom(bytes, SBOM_LIMITS)
+    try {
+      return await this.parts.content.run(`@${namespace}`, SBOM_READERS.readSbom, bytes, SBOM_LIMITS)
+    } catch (error) {
+      // These say nothing about the SBOM, so it is read again later.
+      if (hasReason(error, 'OVERLOADED', 'SHUTTING_DOWN')) throw error
+      return { problem: `cannot be read: ${(error as Error).message}` }
+    }
   }
 
   #hasRoomFor(urls: readonly string[]): boolean {

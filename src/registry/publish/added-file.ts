@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import { inspectFile } from '../../archive/file-formats.js'
+import { FILE_READERS } from '../../archive/file-formats.js'
 import { fileInMemory, type StoredFile } from '../../archive/stored-file.js'
 import type { VerifiedKey } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
@@ -42,13 +42,20 @@ export async function storeFile(
             yield* (await context.blobs.read(digest, { offset, lengthBytes })).body
           },
         }
-  const { identity, pypi, ...inside } = await inspectFile(metadata.id, name, stored)
+  const sender = options.caller?.known?.holder.account?.name ?? ''
+  const { identity, pypi, ...inside } = await context.content.run(
+    sender,
+    FILE_READERS.inspectFile,
+    metadata.id,
+    name,
+    { ...stored, sha256: digest },
+  )
   checkSame(
     name,
     inside.inheritsLicense ? { ...inside.metadata, license: metadata.license } : inside.metadata,
     metadata,
   )
-  await checkClaims(context, { id: metadata.id, head: signed, content: stored, signers })
+  await checkClaims(context, { id: metadata.id, head: signed, content: stored, sender, signers })
   if (content !== undefined) await context.uploads.check(options.caller, sizeBytes)
   const blobs = await Promise.all([
     uploaded ?? context.blobs.write(once(content as Uint8Array), { digest, sizeBytes }),

@@ -12,6 +12,8 @@ export interface NewFile {
   readonly id: PackageId
   readonly head: FileHead
   readonly content: StoredFile
+  /** The account that has sent it, for the pool that reads content. */
+  readonly sender: string
   readonly signers: readonly VerifiedKey[]
 }
 

@@ -11,8 +11,9 @@ export function storedFileOf(
     archive,
   }: Pick<CachedVersion, 'sha256' | 'sizeBytes'> & { readonly archive?: Uint8Array | undefined },
 ): StoredFile {
-  if (archive !== undefined) return fileInMemory(archive)
+  if (archive !== undefined) return { ...fileInMemory(archive), sha256 }
   return {
+    sha256,
     sizeBytes,
     async *read(offset, lengthBytes) {
       yield* (await blobs.read(sha256, { offset, lengthBytes })).body

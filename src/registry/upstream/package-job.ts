@@ -3,6 +3,7 @@ import { MarketplaceError } from '../../model/error.js'
 import { FORMATS, fileFormatNamed } from '../../model/format.js'
 import { checkBlobSize } from '../../model/metadata-rules.js'
 import type { UpstreamVersionId } from '../../model/upstream-package.js'
+import { upstreamSender } from '../../runtime/content/content-reader.js'
 import { once } from '../../runtime/streams.js'
 import { type Download, download, isFileStatus, type RemoteFile } from '../../upstream/download.js'
 import { strongestHash, withHash } from '../../upstream/integrity.js'
@@ -10,13 +11,14 @@ import { documentNameOf, UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapt
 import type { ReachedUpstream, UpstreamRequest } from '../../upstream/upstream-client.js'
 import type { OfferedVersion } from '../../upstream/upstream-document.js'
 import { UpstreamFailure, unexpectedStatus } from '../../upstream/upstream-failure.js'
+import { UPSTREAM_READERS } from '../../upstream/upstream-readers.js'
 import type { RegistryContext } from '../context.js'
 import type { FetchJob } from './upstream-fetches.js'
 
 /** Of what is kept beside an archive. It is part of the log. */
 const MANIFEST_BYTES_MAX = 256 * 1024
 
-type Context = Pick<RegistryContext, 'upstreamClient' | 'upstreamDocuments'>
+type Context = Pick<RegistryContext, 'content' | 'upstreamClient' | 'upstreamDocuments'>
 
 /** A version as one upstream offers it. */
 export interface Offer {
@@ -76,7 +78,10 @@ export function packageJob(
       const lacks = await contents?.announcement?.in(id.version, file)
       if (lacks !== undefined && (await isMissing(context, upstream, { ...id, version: lacks })))
         manifest = JSON.stringify({ ...JSON.parse(manifest), lacks })
-      const inside = await contents?.inspect?.(id.version, file, manifest)
+      const reader = UPSTREAM_READERS[`${id.protocol}.inspect`]
+      const inside =
+        contents?.inspect &&
+        (await context.content.run(upstreamSender(upstream.upstream), reader, id.version, file, manifest))
       return { manifest, publishedAtMs, license, ...inside }
     },
   }

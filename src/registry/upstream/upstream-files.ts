@@ -4,12 +4,14 @@ import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError, undefinedOn } from '../../model/error.js'
 import { FORMATS } from '../../model/format.js'
 import { containerOf, releaseOf, type UpstreamVersionId } from '../../model/upstream-package.js'
+import { upstreamSender } from '../../runtime/content/content-reader.js'
 import { entriesAtMost } from '../../runtime/lru-limit.js'
 import type { StateView } from '../../state/state-view.js'
 import type { StoredVersion } from '../../state/upstream/cached-versions.js'
 import { looksUpFiles, UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
 import type { OfferedVersion } from '../../upstream/upstream-document.js'
 import { UpstreamFailure } from '../../upstream/upstream-failure.js'
+import { UPSTREAM_READERS } from '../../upstream/upstream-readers.js'
 import { verdictOn } from '../../upstream/upstream-rules.js'
 import type { RegistryContext } from '../context.js'
 import { tryCatchUp } from '../read-view.js'
@@ -29,7 +31,7 @@ import { noticeOf, packageMissing, refuseIfBlocked, versionMissing } from './ups
 import { routeOfFile } from './upstream-route.js'
 
 type Context = LookupContext &
-  Pick<RegistryContext, 'blobs' | 'upstreamClient' | 'upstreamFetches' | 'upstreamUses'>
+  Pick<RegistryContext, 'blobs' | 'content' | 'upstreamClient' | 'upstreamFetches' | 'upstreamUses'>
 
 const LICENSES_MAX = 20_000
 
@@ -87,7 +89,15 @@ export class UpstreamFiles {
     manifest?: string,
   ): Promise<FetchedVersion | undefined> {
     const file = storedFileOf(this.context.blobs, await this.fetch(id, minIndex))
-    const archive = await UPSTREAM_ADAPTERS[id.protocol].contents?.copyOut?.(id.version, file, manifest)
+    if (UPSTREAM_ADAPTERS[id.protocol].contents?.copyOut === undefined) return undefined
+    const reader = UPSTREAM_READERS[`${id.protocol}.copyOut`]
+    const archive = await this.context.content.run(
+      upstreamSender(id.protocol),
+      reader,
+      id.version,
+      file,
+      manifest,
+    )
     return archive && { sha256: hash('sha256', archive) as Digest, sizeBytes: archive.length, archive }
   }
 
@@ -233,7 +243,7 @@ export class UpstreamFiles {
     const key = `${protocol} ${name} ${version}`
     const license =
       this.#licenses.get(key) ??
-      (await beside.find(file, async (other) => {
+      (await beside.find(file, this.context.content, async (other) => {
         const found = await this.fetch({ ...other, protocol }, index).catch(
           undefinedOn('PACKAGE_NOT_FOUND', 'VERSION_NOT_FOUND'),
         )

@@ -4,13 +4,12 @@ import { hashInManifest } from '../../../upstream/integrity.js'
 import type { UpstreamAdapter } from '../../../upstream/upstream-adapter.js'
 import { indexPathOf } from '../model/cargo-format.js'
 import { readCargoSettings } from './cargo-settings.js'
-import { CARGO_LIBRARY, findIndexSource, mergeIndexDocuments, readIndexDocument } from './index-document.js'
+import { findIndexSource, mergeIndexDocuments, readIndexDocument } from './index-document.js'
 
 export const CARGO_ADAPTER: UpstreamAdapter = {
   pathOf: indexPathOf,
   headers: { accept: 'text/plain' },
   functions: { read: readIndexDocument, find: findIndexSource, merge: mergeIndexDocuments },
-  library: CARGO_LIBRARY,
   listsYanked: true,
   async sourceOf({ find, settings }) {
     const { template, isAuthRequired } = await settings()

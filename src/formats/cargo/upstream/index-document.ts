@@ -1,23 +1,17 @@
-import type { SideModules } from '../../../runtime/side-thread.js'
-import type { DocumentLibrary } from '../../../upstream/document-text.js'
+import { gunzipSync, gzipSync } from 'node:zlib'
+import { documentText } from '../../../upstream/document-text.js'
 import type { MergedPart, OfferedVersion, ReadDocument, Source } from '../../../upstream/upstream-document.js'
 
-/** What `findIndexSource` calls on the side thread. */
-export const CARGO_LIBRARY = { crateUrl }
-
 /**
- * Reads the file of a crate in the index of a cargo registry. Lines that no cargo can use are left out. Runs on a side thread, so it uses nothing
- * outside itself.
+ * Reads the file of a crate in the index of a cargo registry. Lines that no cargo can use are left out.
  */
 export function readIndexDocument(
-  modules: SideModules,
   body: Uint8Array,
   encoding: string,
   name: string,
   textBytesMax: number,
 ): ReadDocument {
-  const library = modules.library as DocumentLibrary
-  const text = library.documentText(modules, body, encoding, textBytesMax)
+  const text = documentText(body, encoding, textBytesMax)
   const lines: string[] = []
   const versions: OfferedVersion[] = []
   for (const [line] of text.matchAll(/[^\n]+/g)) {
@@ -45,37 +39,32 @@ export function readIndexDocument(
     })
   }
   // A copy, as in `readNpmDocument`.
-  return { document: new Uint8Array(modules.zlib.gzipSync(`${lines.join('\n')}\n`)), versions }
+  return { document: new Uint8Array(gzipSync(`${lines.join('\n')}\n`)), versions }
 }
 
 /**
- * Finds out where a version is. Runs on a side thread, so it uses nothing outside itself.
+ * Finds out where a version is.
  * @param template `dl` of the registry's settings (Cargo Book, "Index configuration")
  */
-export function findIndexSource(
-  { zlib, library }: SideModules,
-  document: Uint8Array,
-  version: string,
-  template: string,
-): Source | undefined {
-  for (const line of zlib.gunzipSync(document).toString().split('\n')) {
+export function findIndexSource(document: Uint8Array, version: string, template: string): Source | undefined {
+  for (const line of gunzipSync(document).toString().split('\n')) {
     if (!line.includes(JSON.stringify(version))) continue
     const { name, vers, cksum } = JSON.parse(line)
     if (vers !== version) continue
-    const url = (library as typeof CARGO_LIBRARY).crateUrl(template, name, version, cksum)
+    const url = crateUrl(template, name, version, cksum)
     return { url, integrity: `sha256-${Buffer.from(cksum, 'hex').toString('base64')}`, manifest: line }
   }
   return undefined
 }
 
-/** Joins the lines of several indexes. Runs on a side thread. */
-export function mergeIndexDocuments({ zlib }: SideModules, parts: readonly MergedPart[]): Uint8Array {
+/** Joins the lines of several indexes. */
+export function mergeIndexDocuments(parts: readonly MergedPart[]): Uint8Array {
   const lines = parts.flatMap(({ document, versions }) => {
     const taken = new Set(versions)
-    const all = zlib.gunzipSync(document).toString().split('\n')
+    const all = gunzipSync(document).toString().split('\n')
     return all.filter((line) => line !== '' && taken.has(JSON.parse(line).vers))
   })
-  return new Uint8Array(zlib.gzipSync(`${lines.join('\n')}\n`))
+  return new Uint8Array(gzipSync(`${lines.join('\n')}\n`))
 }
 
 /**

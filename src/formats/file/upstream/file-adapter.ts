@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto'
+import { gunzipSync } from 'node:zlib'
 import type { PackageName } from '../../../model/package-id.js'
 import { contentFileName } from '../../../model/path-contents.js'
 import type { Version } from '../../../model/version.js'
-import type { SideModules } from '../../../runtime/side-thread.js'
 import { jsonDocument, probeBaseAddress } from '../../../upstream/look-up.js'
 import type { UpstreamAdapter } from '../../../upstream/upstream-adapter.js'
 import type { UpstreamResponse } from '../../../upstream/upstream-client.js'
@@ -85,9 +85,9 @@ function versionOf(validator: string, modifiedAtMs = 0): Version {
   return `${day}${String(number).padStart(12, '0')}` as Version
 }
 
-/** Returns the path of a content in place of its address. Runs on a side thread, so it uses nothing outside itself. */
-function findContent({ zlib }: SideModules, document: Uint8Array, file: string): Source | undefined {
-  const manifest = zlib.gunzipSync(document).toString()
+/** Returns the path of a content in place of its address. */
+function findContent(document: Uint8Array, file: string): Source | undefined {
+  const manifest = gunzipSync(document).toString()
   const content: RemoteContent = JSON.parse(manifest)
   if (content.file !== file) return undefined
   return { url: content.path, integrity: '', sizeBytes: content.sizeBytes, manifest }

@@ -1,4 +1,5 @@
 import type { FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
+import { FILE_READERS } from '../../../archive/file-formats.js'
 import { findOnEitherSide } from '../../../gateway/cache/upstream-cache.js'
 import { sendDocument } from '../../../gateway/document.js'
 import type { BodyRule } from '../../../gateway/edge/route-rule.js'
@@ -17,7 +18,7 @@ import { parsePackageRef } from '../../../model/package-id.js'
 import { quoted } from '../../../model/quoted.js'
 import type { Logger } from '../../../runtime/logger.js'
 import { MODULE_LIMITS } from '../archive/module-files.js'
-import { checkModuleId, inspectModule } from '../archive/module-zip.js'
+import { checkModuleId } from '../archive/module-zip.js'
 import { CHECKSUM_DATABASE } from '../model/checksum-database.js'
 import { GO, LATEST, splitFile } from '../model/go-format.js'
 import { modulePathProblem, unescaped } from '../model/module-path.js'
@@ -132,7 +133,13 @@ async function upload(
   const caller = parts.callerOf(request)
   await checkPublishRight(caller, id)
   await using file = await receiveFile(parts, request, { content: body.chunks, body })
-  const { metadata, readme, identity } = await inspectModule(name, file, id)
+  const { metadata, readme, identity } = await parts.readContent(
+    caller,
+    FILE_READERS.inspectModule,
+    name,
+    file,
+    id,
+  )
   return (await file.addTo({ metadata, readme }, { name, identity })).created
 }
 

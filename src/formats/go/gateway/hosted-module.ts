@@ -1,3 +1,4 @@
+import { FILE_READERS } from '../../../archive/file-formats.js'
 import type { Found } from '../../../gateway/cache/package-cache.js'
 import type { GatewayCaller } from '../../../gateway/callers.js'
 import { type Document, makeDocument } from '../../../gateway/document.js'
@@ -12,7 +13,6 @@ import { notFound } from '../../../gateway/gateway-error.js'
 import type { PackageRef } from '../../../model/package-id.js'
 import { quoted } from '../../../model/quoted.js'
 import type { Version } from '../../../model/version.js'
-import { goModIn } from '../archive/module-zip.js'
 import { GO, LATEST } from '../model/go-format.js'
 import { isPseudoVersion, latestAmong } from '../model/go-versions.js'
 import { type Content, infoOf, listText, type Made, type Module, TEXT } from './module.js'
@@ -56,6 +56,8 @@ export class HostedModule implements Module {
     if (kind === 'info') return infoOf(zip.version, publishedAtMs)
     if (zip.version !== version)
       throw notFound(`${GO.nativeName(this.ref)} has no version ${version}`, `it has ${zip.version}`)
-    return kind === 'zip' ? zip : { bytes: await this.goMods.find(this.caller, zip, goModIn), publishedAtMs }
+    return kind === 'zip'
+      ? zip
+      : { bytes: await this.goMods.find(this.caller, zip, FILE_READERS.goModIn), publishedAtMs }
   }
 }

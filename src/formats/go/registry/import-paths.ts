@@ -5,6 +5,7 @@ import { grantedRole, holderOf, isRestricted } from '../../../access/authority.j
 import { allRestricted } from '../../../access/people/namespace-links.js'
 import { includesRole } from '../../../access/role.js'
 import { upstreamFor } from '../../../access/upstream/upstream-names.js'
+import { FILE_READERS } from '../../../archive/file-formats.js'
 import { MarketplaceError } from '../../../model/error.js'
 import { withoutPrefix } from '../../../model/name-prefix.js'
 import { type PackageRef, parsePackageRef } from '../../../model/package-id.js'
@@ -12,16 +13,15 @@ import type { RegistryContext } from '../../../registry/context.js'
 import type { NewFile } from '../../../registry/publish/file-formats.js'
 import { mayAskFor } from '../../../registry/upstream/private-names.js'
 import type { StateView } from '../../../state/state-view.js'
-import { importPathsIn } from '../archive/module-zip.js'
 import { GO } from '../model/go-format.js'
 import { parentPaths } from '../model/module-path.js'
 
 /** Refuses a module that has import paths of an upstream or of another team. @throws NAME_TAKEN */
-export async function checkImportPaths({ state }: RegistryContext, file: NewFile): Promise<void> {
-  await using view = await state.view()
+export async function checkImportPaths(context: RegistryContext, file: NewFile): Promise<void> {
+  await using view = await context.state.view()
   if (view.has(file.id, file.head)) return
   if (view.package(file.id) === undefined) checkModulesAbove(view, file)
-  await checkPathsBelow(view, file)
+  await checkPathsBelow(context, view, file)
 }
 
 /** The nearest module above a new one decides. */
@@ -46,7 +46,7 @@ function checkModulesAbove(view: StateView, file: NewFile): void {
 }
 
 /** A module may lie above the paths of others, as long as it has no package there. Each version can bring new ones. */
-async function checkPathsBelow(view: StateView, file: NewFile): Promise<void> {
+async function checkPathsBelow({ content }: RegistryContext, view: StateView, file: NewFile): Promise<void> {
   const module = GO.nativeName(file.id)
   const isBelow = (start: string) => start.startsWith(`${module}/`) && start !== `${module}/`
   const ofTeams = (await ownStarts(view, file.id)).filter(
@@ -58,7 +58,7 @@ async function checkPathsBelow(view: StateView, file: NewFile): Promise<void> {
     .filter(({ start }) => isBelow(start))
   if (ofTeams.length === 0 && ofUpstreams.length === 0) return
 
-  const paths = await importPathsIn(file.content)
+  const paths = await content.run(file.sender, FILE_READERS.importPathsIn, file.content)
   const firstIn = (start: string) => paths.find((path) => `${path}/`.startsWith(start))
   for (const start of ofTeams) {
     const path = firstIn(start)

@@ -1,9 +1,9 @@
+import { gunzipSync, gzipSync } from 'node:zlib'
 import { asTable, textOf } from '../../../archive/plain-value.js'
 import type { StoredFile } from '../../../archive/stored-file.js'
 import { readRange } from '../../../archive/zip-file.js'
 import { MarketplaceError, undefinedOn } from '../../../model/error.js'
 import { quietly } from '../../../model/quietly.js'
-import type { SideModules } from '../../../runtime/side-thread.js'
 import {
   headersOfFile,
   jsonDocument,
@@ -229,9 +229,9 @@ function isInfo(bytes: Buffer): boolean {
   return isCanonical(textOf(info, 'Version') ?? '')
 }
 
-/** Returns the path of a file in place of its address. Runs on a side thread, so it uses nothing outside itself. */
-function findFile({ zlib }: SideModules, document: Uint8Array): Source | undefined {
-  const { path, sha256, content }: Partial<RemoteFile> = JSON.parse(zlib.gunzipSync(document).toString())
+/** Returns the path of a file in place of its address. */
+function findFile(document: Uint8Array): Source | undefined {
+  const { path, sha256, content }: Partial<RemoteFile> = JSON.parse(gunzipSync(document).toString())
   // A list says nothing about a file.
   if (path === undefined) return undefined
   return {
@@ -242,9 +242,9 @@ function findFile({ zlib }: SideModules, document: Uint8Array): Source | undefin
   }
 }
 
-/** The answer to a query is that of the first upstream. Runs on a side thread, so it uses nothing outside itself. */
-function mergeLists({ zlib }: SideModules, parts: readonly MergedPart[]): Uint8Array {
-  const [first] = parts.map(({ document }) => JSON.parse(zlib.gunzipSync(document).toString()))
+/** The answer to a query is that of the first upstream. */
+function mergeLists(parts: readonly MergedPart[]): Uint8Array {
+  const [first] = parts.map(({ document }) => JSON.parse(gunzipSync(document).toString()))
   const files = parts.flatMap(({ versions }) => versions.filter((each) => each.endsWith('.zip')))
-  return new Uint8Array(zlib.gzipSync(JSON.stringify({ ...first, files })))
+  return new Uint8Array(gzipSync(JSON.stringify({ ...first, files })))
 }

@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { LRUCache } from 'lru-cache'
+import { FILE_READERS } from '../../../archive/file-formats.js'
 import type { StoredFile } from '../../../archive/stored-file.js'
 import { readRange } from '../../../archive/zip-file.js'
 import type { GatewayCaller } from '../../../gateway/callers.js'
@@ -28,8 +29,8 @@ import {
 import { PENDING_KIND } from '../../../model/pending-version.js'
 import { quoted } from '../../../model/quoted.js'
 import { entriesAtMost } from '../../../runtime/lru-limit.js'
-import { checkFileName, inspectMavenFile } from '../archive/maven-file.js'
-import { type Coordinates, inheritedLicense, type Pom, readPom } from '../archive/pom.js'
+import { checkFileName } from '../archive/maven-file.js'
+import { type Coordinates, inheritedLicense, type Pom } from '../archive/pom.js'
 import { MAVEN } from '../model/maven-format.js'
 import {
   type ChecksumAlgorithm,
@@ -93,7 +94,13 @@ export class Deploys {
     if (isLarge || name.endsWith('.pom')) await checkPublishRight(caller, id)
     await using file = await receiveFile(this.parts, request, { content: hashing(body.chunks, stated), body })
     for (const checksum of stated) verifyChecksum(checksum, file.sha256)
-    const { metadata, identity, pom } = await inspectMavenFile(name, file, id)
+    const { metadata, identity, pom } = await this.parts.readContent(
+      caller,
+      FILE_READERS.inspectMavenFile,
+      name,
+      file,
+      id,
+    )
     const add = async (more: Partial<typeof metadata>) => {
       const { created } = await file.addTo({ metadata: { ...metadata, ...more } }, { name, identity })
       if (!isLarge) await this.#rememberChecksums(path, file)
@@ -192,7 +199,12 @@ export class Deploys {
     try {
       const found = await findInArtifact(this.parts, caller, path.name, (artifact) => artifact.file(path))
       const archive = isPendingArchive(found) ? await found.whole() : found
-      return await readPom(path.file, storedFileOf(this.parts, caller, archive))
+      return await this.parts.readContent(
+        caller,
+        FILE_READERS.readPom,
+        path.file,
+        storedFileOf(this.parts, caller, archive),
+      )
     } catch (error) {
       if (error instanceof MarketplaceError) return undefined
       throw error

@@ -1,3 +1,4 @@
+import { FILE_READERS } from '../../../archive/file-formats.js'
 import type { Cached, Found } from '../../../gateway/cache/package-cache.js'
 import type { GatewayCaller } from '../../../gateway/callers.js'
 import type { GatewayParts } from '../../../gateway/gateway.js'
@@ -10,7 +11,7 @@ import { type PackageRef, parsePackageRef } from '../../../model/package-id.js'
 import { PENDING_KIND } from '../../../model/pending-version.js'
 import { quoted } from '../../../model/quoted.js'
 import { KINDS } from '../archive/maven-file.js'
-import { mainJarOf, pluginPrefixIn } from '../archive/plugin-prefix.js'
+import { mainJarOf } from '../archive/plugin-prefix.js'
 import type { SnapshotFile } from '../model/maven-format.js'
 import { MAVEN, splitName } from '../model/maven-format.js'
 import {
@@ -51,7 +52,7 @@ export class HostedArtifact {
 
   /** @param name `GROUP:ARTIFACT` */
   constructor(
-    private readonly parts: Pick<GatewayParts, 'packages' | 'changes' | 'local' | 'archives'>,
+    private readonly parts: Pick<GatewayParts, 'packages' | 'changes' | 'local' | 'archives' | 'readContent'>,
     private readonly name: string,
     private readonly caller: GatewayCaller,
   ) {
@@ -138,7 +139,12 @@ export class HostedArtifact {
   }
 
   #prefixIn(jar: Archive, { restricted }: PackageAnswer): Promise<string | undefined> {
-    return pluginPrefixIn(storedFileOf(this.parts, this.caller, { ...jar, restricted }), this.name)
+    return this.parts.readContent(
+      this.caller,
+      FILE_READERS.pluginPrefixIn,
+      storedFileOf(this.parts, this.caller, { ...jar, restricted }),
+      this.name,
+    )
   }
 
   #find<T extends Cached>(kind: string, build: (found: PackageAnswer) => Promise<T>): Promise<Found<T>> {

@@ -1,5 +1,7 @@
 // `mvn PREFIX:GOAL` runs the first plugin with that prefix: in the groups of the user's settings, and then in Maven's default groups.
+
 import { gunzipSync } from 'node:zlib'
+import { FILE_READERS } from '../../../archive/file-formats.js'
 import { MarketplaceError, undefinedOn } from '../../../model/error.js'
 import type { PackageName } from '../../../model/package-id.js'
 import { quoted } from '../../../model/quoted.js'
@@ -10,7 +12,7 @@ import { UpstreamPackages } from '../../../registry/upstream/upstream-packages.j
 import type { PackageRecord } from '../../../state/package/packages.js'
 import type { StateView } from '../../../state/state-view.js'
 import { KINDS } from '../archive/maven-file.js'
-import { mainJarOf, pluginPrefixIn } from '../archive/plugin-prefix.js'
+import { mainJarOf } from '../archive/plugin-prefix.js'
 import { MAVEN, splitName, type UpstreamListing } from '../model/maven-format.js'
 import { nameAt } from '../model/maven-path.js'
 
@@ -21,17 +23,17 @@ const ANY_ARTIFACT = '-'
 
 /** Refuses the jar of a plugin that begins to use the prefix of somebody else's plugin. @throws NAME_TAKEN, UPSTREAM_FAILED */
 export async function checkPluginPrefix(context: RegistryContext, file: NewFile): Promise<void> {
-  const { id, head, signers } = file
+  const { id, head, sender, signers } = file
   const name = MAVEN.nativeName(id)
   if (head.name !== mainJarOf(name, id.version)) return
-  const prefix = await pluginPrefixIn(file.content, name)
+  const prefix = await context.content.run(sender, FILE_READERS.pluginPrefixIn, file.content, name)
   if (prefix === undefined) return
   const { groupId, artifactId } = splitName(name)
   const groups = new Set([groupId])
   {
     await using view = await context.state.view()
     const own = view.package(id)
-    if (view.has(id, head) || (own && (await currentPrefixOf(context, view, own)) === prefix)) return
+    if (view.has(id, head) || (own && (await currentPrefixOf(context, sender, view, own)) === prefix)) return
     const anyArtifact = { name: MAVEN.qualifiedName(`${groupId}:${ANY_ARTIFACT}`) as PackageName }
     // The publishers of a whole group may replace a public plugin for those who list their group.
     const hasWholeGroup = view.owners.signerRefusal(anyArtifact, signers) === undefined
@@ -40,7 +42,7 @@ export async function checkPluginPrefix(context: RegistryContext, file: NewFile)
       for await (const other of view.storedRecords(MAVEN.qualifiedName(`${group}.*`))) {
         if (splitName(MAVEN.nativeName(other.ref)).groupId !== group) continue
         if (view.owners.signerRefusal(other.ref, signers) === undefined) continue
-        if ((await currentPrefixOf(context, view, other)) === prefix) throw prefixTaken(group, prefix)
+        if ((await currentPrefixOf(context, sender, view, other)) === prefix) throw prefixTaken(group, prefix)
       }
     if (hasWholeGroup) return
   }
@@ -53,7 +55,8 @@ export async function checkPluginPrefix(context: RegistryContext, file: NewFile)
 
 /** Returns the prefix in the newest jar of a plugin; undefined for other artifacts. */
 async function currentPrefixOf(
-  { blobs }: RegistryContext,
+  { blobs, content }: RegistryContext,
+  sender: string,
   view: StateView,
   { ref, versions }: PackageRecord,
 ): Promise<string | undefined> {
@@ -61,7 +64,8 @@ async function currentPrefixOf(
   for (const { version, kind, yanked } of versions.toReversed()) {
     if (yanked || kind !== KINDS['maven-plugin']) continue
     const jar = view.files({ ...ref, version }).find((each) => each.name === mainJarOf(name, version))
-    if (jar !== undefined) return pluginPrefixIn(storedFileOf(blobs, jar), name)
+    if (jar !== undefined)
+      return content.run(sender, FILE_READERS.pluginPrefixIn, storedFileOf(blobs, jar), name)
   }
   return undefined
 }

@@ -1,5 +1,5 @@
+import { gunzipSync, gzipSync } from 'node:zlib'
 import { XmlProblem } from '../../../archive/xml-tree.js'
-import type { SideModules } from '../../../runtime/side-thread.js'
 import {
   headersOfFile,
   jsonDocument,
@@ -110,24 +110,21 @@ export function sha1In(text: string): string | undefined {
   return /(?<=^|\s)[0-9a-f]{40}(?=$|\s)/i.exec(text)?.[0].toLowerCase()
 }
 
-/** Returns the path of a file in place of its address. Runs on a side thread, so it uses nothing outside itself. */
-function findFile({ zlib }: SideModules, document: Uint8Array): Source | undefined {
-  const manifest = zlib.gunzipSync(document).toString()
+/** Returns the path of a file in place of its address. */
+function findFile(document: Uint8Array): Source | undefined {
+  const manifest = gunzipSync(document).toString()
   const { path, sha1 }: Partial<RemoteFile> = JSON.parse(manifest)
   // A listing says nothing about a file.
   if (path === undefined) return undefined
   return { url: path, integrity: sha1 ? `sha1-${Buffer.from(sha1, 'hex').toString('base64')}` : '', manifest }
 }
 
-/** Runs on a side thread, so it uses nothing outside itself. */
-function mergeListings({ zlib }: SideModules, parts: readonly MergedPart[]): Uint8Array {
-  const listings: UpstreamListing[] = parts.map(({ document }) =>
-    JSON.parse(zlib.gunzipSync(document).toString()),
-  )
+function mergeListings(parts: readonly MergedPart[]): Uint8Array {
+  const listings: UpstreamListing[] = parts.map(({ document }) => JSON.parse(gunzipSync(document).toString()))
   const merged = {
     ...listings[0],
     files: parts.flatMap(({ versions }) => versions.filter((each) => each.includes('/'))),
     plugins: listings.flatMap(({ plugins }) => plugins),
   }
-  return new Uint8Array(zlib.gzipSync(JSON.stringify(merged)))
+  return new Uint8Array(gzipSync(JSON.stringify(merged)))
 }

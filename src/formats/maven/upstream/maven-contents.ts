@@ -1,9 +1,10 @@
-import type { StoredFile } from '../../../archive/stored-file.js'
+import { FILE_READERS } from '../../../archive/file-formats.js'
 import { readRange } from '../../../archive/zip-file.js'
 import { undefinedOn } from '../../../model/error.js'
+import { upstreamSender } from '../../../runtime/content/content-reader.js'
 import type { CachedContents } from '../../../upstream/upstream-adapter.js'
 import { dependenciesOf } from '../archive/maven-file.js'
-import { inheritedLicense, type Pom, readPom } from '../archive/pom.js'
+import { inheritedLicense, readPom } from '../archive/pom.js'
 import { MAVEN, splitName } from '../model/maven-format.js'
 import { isDescriptor, versionOfFile } from '../model/maven-path.js'
 import { baseVersionOf } from '../model/maven-versions.js'
@@ -12,10 +13,12 @@ import { baseVersionOf } from '../model/maven-versions.js'
 const MODULE_MARKER = 'do_not_remove: published-with-gradle-metadata'
 const MARKER_BYTES_MAX = 8 * 1024
 
+const unreadable = undefinedOn('ARCHIVE_INVALID', 'LIMIT_EXCEEDED')
+
 /** Only a POM says anything about licenses and dependencies. */
 export const MAVEN_CONTENTS: CachedContents = {
   async inspect(name, file, manifest) {
-    const pom = name.endsWith('.pom') ? await pomIn(name, file) : undefined
+    const pom = name.endsWith('.pom') ? await readPom(name, file).catch(unreadable) : undefined
     if (pom === undefined) return {}
     const { license, description, homepage } = pom
     const requires = dependenciesOf(pom)
@@ -35,11 +38,13 @@ export const MAVEN_CONTENTS: CachedContents = {
   licenseBeside: {
     // Many parents and BOMs state no license, and no build could do without them.
     isExempt: isDescriptor,
-    async find({ name, version: path }, fetch) {
+    async find({ name, version: path }, content, fetch) {
       const fetchPom = async (artifact: string, version: string) => {
         const pom = `${baseVersionOf(version)}/${splitName(artifact).artifactId}-${version}.pom`
         const file = await fetch({ name: artifact, version: pom })
-        return file && pomIn(pom, file)
+        return (
+          file && content.run(upstreamSender(MAVEN.id), FILE_READERS.readPom, pom, file).catch(unreadable)
+        )
       }
       const [folder = '', file = ''] = path.split('/')
       const own = await fetchPom(name, versionOfFile({ folder, file }))
@@ -48,8 +53,4 @@ export const MAVEN_CONTENTS: CachedContents = {
       )
     },
   },
-}
-
-function pomIn(name: string, file: StoredFile): Promise<Pom | undefined> {
-  return readPom(name, file).catch(undefinedOn('ARCHIVE_INVALID', 'LIMIT_EXCEEDED'))
 }

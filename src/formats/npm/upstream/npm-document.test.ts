@@ -1,10 +1,7 @@
 import * as zlib from 'node:zlib'
 import { expect, test } from 'vitest'
-import type { SideModules } from '../../../runtime/side-thread.js'
-import { DOCUMENT_LIBRARY } from '../../../upstream/upstream-documents.js'
 import { findNpmSource, readNpmDocument } from './npm-document.js'
 
-const modules = { zlib, library: DOCUMENT_LIBRARY } as SideModules
 const version = (text: string, fields: object = {}) => ({
   name: 'web',
   version: text,
@@ -13,7 +10,7 @@ const version = (text: string, fields: object = {}) => ({
 })
 function read(versions: object, more: object = {}) {
   const body = Buffer.from(JSON.stringify({ name: 'web', versions, ...more }))
-  const { document, versions: offered } = readNpmDocument(modules, body, '', 'web', 1_000_000)
+  const { document, versions: offered } = readNpmDocument(body, '', 'web', 1_000_000)
   return { document, offered, whole: JSON.parse(zlib.gunzipSync(document).toString()) }
 }
 
@@ -53,6 +50,6 @@ test.each([
 test('what is stored with an archive lacks fields above 16 KiB that no installer reads', () => {
   const [fits, large] = ['x'.repeat(16 * 1024 - 2), 'x'.repeat(16 * 1024 - 1)]
   const { document } = read({ '1.0.0': version('1.0.0', { fits, readme: large, dependencies: { large } }) })
-  const stored = JSON.parse(findNpmSource(modules, document, '1.0.0')?.manifest ?? '')
+  const stored = JSON.parse(findNpmSource(document, '1.0.0')?.manifest ?? '')
   expect(Object.keys(stored)).toEqual(['name', 'version', 'dist', 'fits', 'dependencies'])
 })

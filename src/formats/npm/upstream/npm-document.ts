@@ -1,13 +1,12 @@
-import type { SideModules } from '../../../runtime/side-thread.js'
-import type { DocumentLibrary } from '../../../upstream/document-text.js'
+import { gunzipSync, gzipSync } from 'node:zlib'
+import { documentText } from '../../../upstream/document-text.js'
 import type { MergedPart, OfferedVersion, ReadDocument, Source } from '../../../upstream/upstream-document.js'
 
 /**
- * Reads the document of an npm package, and keeps all of it but versions that nobody could install. Runs on a side thread, so it uses nothing outside itself.
+ * Reads the document of an npm package, and keeps all of it but versions that nobody could install.
  * @param body as received, compressed as `encoding` says
  */
 export function readNpmDocument(
-  modules: SideModules,
   body: Uint8Array,
   encoding: string,
   name: string,
@@ -16,8 +15,7 @@ export function readNpmDocument(
   type Fields = Readonly<Record<string, unknown>>
   const isObject = (value: unknown): value is Fields =>
     typeof value === 'object' && value !== null && !Array.isArray(value)
-  const library = modules.library as DocumentLibrary
-  const text = library.documentText(modules, body, encoding, textBytesMax)
+  const text = documentText(body, encoding, textBytesMax)
   let given: unknown
   try {
     given = JSON.parse(text)
@@ -64,16 +62,12 @@ export function readNpmDocument(
   // Readers list the entries of these, and a text would give one for each character.
   for (const field of ['time', 'dist-tags']) if (!isObject(document[field])) delete document[field]
   // A copy: zlib returns a part of a larger buffer, and all of that would be sent and kept.
-  return { document: new Uint8Array(modules.zlib.gzipSync(JSON.stringify(document))), versions: offered }
+  return { document: new Uint8Array(gzipSync(JSON.stringify(document))), versions: offered }
 }
 
-/** Finds out where a version is. Runs on a side thread, so it uses nothing outside itself. */
-export function findNpmSource(
-  { zlib }: SideModules,
-  document: Uint8Array,
-  version: string,
-): Source | undefined {
-  const { versions } = JSON.parse(zlib.gunzipSync(document).toString())
+/** Finds out where a version is. */
+export function findNpmSource(document: Uint8Array, version: string): Source | undefined {
+  const { versions } = JSON.parse(gunzipSync(document).toString())
   const manifest = Object.hasOwn(versions, version) ? versions[version] : undefined
   if (manifest === undefined) return undefined
   const { tarball, integrity, shasum } = manifest.dist
@@ -93,9 +87,9 @@ export function findNpmSource(
   }
 }
 
-/** Everything but versions and their times comes from the first document, also the tags. Runs on a side thread. */
-export function mergeNpmDocuments({ zlib }: SideModules, parts: readonly MergedPart[]): Uint8Array {
-  const documents = parts.map(({ document }) => JSON.parse(zlib.gunzipSync(document).toString()))
+/** Everything but versions and their times comes from the first document, also the tags. */
+export function mergeNpmDocuments(parts: readonly MergedPart[]): Uint8Array {
+  const documents = parts.map(({ document }) => JSON.parse(gunzipSync(document).toString()))
   const entriesOf = (field: string) =>
     parts.flatMap(({ versions }, at) => versions.map((version) => [version, documents[at][field]?.[version]]))
   const merged = {
@@ -103,5 +97,5 @@ export function mergeNpmDocuments({ zlib }: SideModules, parts: readonly MergedP
     versions: Object.fromEntries(entriesOf('versions')),
     time: { ...documents[0].time, ...Object.fromEntries(entriesOf('time')) },
   }
-  return new Uint8Array(zlib.gzipSync(JSON.stringify(merged)))
+  return new Uint8Array(gzipSync(JSON.stringify(merged)))
 }

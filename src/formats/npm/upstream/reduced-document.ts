@@ -1,17 +1,16 @@
-import type { SideModules } from '../../../runtime/side-thread.js'
+import { gunzipSync, gzipSync } from 'node:zlib'
 
 /**
- * Returns the document of an npm package with only the fields that the first releases passed on, for callers that accept no large answers. Runs on a
- * side thread, so it uses nothing outside itself.
+ * Returns the document of an npm package with only the fields that the first releases passed on, for callers that accept no large answers.
  * @param document compressed with gzip, as the result is
  */
-export function reduceNpmDocument({ zlib }: SideModules, document: Uint8Array): Uint8Array {
+export function reduceNpmDocument(document: Uint8Array): Uint8Array {
   type Fields = Readonly<Record<string, unknown>>
   const pick = (from: unknown, names: RegExp) =>
     Object.fromEntries(Object.entries(from as Fields).filter(([name]) => names.test(name)))
   const ofVersion =
     /^(name|version|(optional|peer|bundled?)?[dD]ependencies|peerDependenciesMeta|bin|directories|engines|os|cpu|libc|deprecated|_hasShrinkwrap|hasInstallScript|description|funding|license)$/
-  const given = JSON.parse(zlib.gunzipSync(document).toString())
+  const given = JSON.parse(gunzipSync(document).toString())
   const versions = Object.entries<Fields>(given.versions).map(([version, manifest]) => {
     const scripts = pick(Object(manifest.scripts), /^(pre|post)?install$/)
     const dist = pick(manifest.dist, /^(integrity|shasum|fileCount|unpackedSize|signatures)$/)
@@ -19,5 +18,5 @@ export function reduceNpmDocument({ zlib }: SideModules, document: Uint8Array): 
     return [version, { ...pick(manifest, ofVersion), ...(installs && { hasInstallScript: true }), dist }]
   })
   const reduced = { ...given, users: undefined, versions: Object.fromEntries(versions) }
-  return new Uint8Array(zlib.gzipSync(JSON.stringify(reduced)))
+  return new Uint8Array(gzipSync(JSON.stringify(reduced)))
 }

@@ -1,3 +1,4 @@
+import { FILE_READERS } from '../../../archive/file-formats.js'
 import type { Found } from '../../../gateway/cache/package-cache.js'
 import type { GatewayCaller } from '../../../gateway/callers.js'
 import type { Document } from '../../../gateway/document.js'
@@ -11,7 +12,6 @@ import type { GatewayParts } from '../../../gateway/gateway.js'
 import type { PackageRef } from '../../../model/package-id.js'
 import type { Version } from '../../../model/version.js'
 import { Semaphore } from '../../../runtime/semaphore.js'
-import { nuspecIn } from '../archive/nupkg.js'
 import { readNuspec } from '../archive/nuspec.js'
 import { NUGET } from '../model/nuget-format.js'
 import { type ListedEntry, registrationDocument, versionsDocument } from './feed-documents.js'
@@ -65,7 +65,9 @@ export class HostedPackage implements FeedPackage {
 
   async #entryOf(id: string, file: OnlyFile): Promise<ListedEntry> {
     const { version, yanked, deprecated, publishedAtMs, sha256 } = file
-    const nuspec = readNuspec(await this.nuspecs.find(this.caller, { ...file, stale: true }, nuspecIn))
+    const nuspec = readNuspec(
+      await this.nuspecs.find(this.caller, { ...file, stale: true }, FILE_READERS.nuspecIn),
+    )
     return { ...nuspec, id, version, listed: !yanked, deprecated, publishedAtMs, sha256 }
   }
 }

@@ -1,4 +1,5 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify'
+import { FILE_READERS } from '../../../archive/file-formats.js'
 import { findOnEitherSide } from '../../../gateway/cache/upstream-cache.js'
 import { makeDocument, sendDocument, textOf } from '../../../gateway/document.js'
 import type { ManifestCache } from '../../../gateway/files/only-file.js'
@@ -9,7 +10,6 @@ import { isPendingArchive } from '../../../gateway/pending-archive.js'
 import { type PackageRef, parsePackageRef } from '../../../model/package-id.js'
 import { quoted } from '../../../model/quoted.js'
 import type { Version } from '../../../model/version.js'
-import { nuspecIn } from '../archive/nupkg.js'
 import { isPackageId, NUGET, NUPKG } from '../model/nuget-format.js'
 import { normalVersion } from '../model/nuget-versions.js'
 import { CachedPackage } from './cached-package.js'
@@ -65,7 +65,11 @@ export function readRoutes(app: FastifyInstance, parts: GatewayParts, nuspecs: M
     const caller = parts.callerOf(request)
     const found = await find(request, (each) => each.file(version))
     if (!isManifest) return sendArchive(parts, caller, found, reply)
-    const nuspec = await nuspecs.find(caller, isPendingArchive(found) ? await found.whole() : found, nuspecIn)
+    const nuspec = await nuspecs.find(
+      caller,
+      isPendingArchive(found) ? await found.whole() : found,
+      FILE_READERS.nuspecIn,
+    )
     // An upload must not run in the origin of the web UI.
     return reply
       .type('application/xml')

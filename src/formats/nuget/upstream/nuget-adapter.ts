@@ -1,7 +1,6 @@
 import { promisify } from 'node:util'
-import { gzip } from 'node:zlib'
+import { gunzipSync, gzip, gzipSync } from 'node:zlib'
 import { MarketplaceError, undefinedOn } from '../../../model/error.js'
-import type { SideModules } from '../../../runtime/side-thread.js'
 import type { CachedContents, DocumentRequests, UpstreamAdapter } from '../../../upstream/upstream-adapter.js'
 import type { MergedPart, OfferedVersion, ReadDocument, Source } from '../../../upstream/upstream-document.js'
 import { downloadProblem, readNupkg } from '../archive/nupkg.js'
@@ -75,9 +74,8 @@ function offeredBy({
   }
 }
 
-/** Runs on a side thread, so it uses nothing outside itself. */
-function findVersion({ zlib }: SideModules, document: Uint8Array, file: string): Source | undefined {
-  const entries: RemoteEntry[] = JSON.parse(zlib.gunzipSync(document).toString())
+function findVersion(document: Uint8Array, file: string): Source | undefined {
+  const entries: RemoteEntry[] = JSON.parse(gunzipSync(document).toString())
   const entry = entries.find(({ version }) => `${version.toLowerCase()}.nupkg` === file)
   if (entry === undefined) return undefined
   // Every reader can see a manifest, and the address may be signed.
@@ -85,12 +83,11 @@ function findVersion({ zlib }: SideModules, document: Uint8Array, file: string):
   return { url, integrity: entry.integrity, manifest: JSON.stringify(shown) }
 }
 
-/** Runs on a side thread, so it uses nothing outside itself. */
-function mergeRegistrations({ zlib }: SideModules, parts: readonly MergedPart[]): Uint8Array {
+function mergeRegistrations(parts: readonly MergedPart[]): Uint8Array {
   const merged = parts.flatMap(({ document, versions }) => {
-    const entries: RemoteEntry[] = JSON.parse(zlib.gunzipSync(document).toString())
+    const entries: RemoteEntry[] = JSON.parse(gunzipSync(document).toString())
     const wanted = new Set(versions)
     return entries.filter(({ version }) => wanted.has(`${version.toLowerCase()}.nupkg`))
   })
-  return new Uint8Array(zlib.gzipSync(JSON.stringify(merged)))
+  return new Uint8Array(gzipSync(JSON.stringify(merged)))
 }

@@ -1,14 +1,13 @@
 import * as zlib from 'node:zlib'
 import { expect, test } from 'vitest'
 import { cycloneDxOf, spdxOf } from '../../../../test/integration/sbom-fixture.js'
-import { exceededJsonLimit } from '../../../model/json-limits.js'
 import { readSbom, SBOM_LIMITS } from './sbom.js'
 
 const URL = 'pkg:deb/debian/bash@5.2?arch=amd64&distro=debian-12'
 const read = (content: object | string, limits = {}) => {
   const text = typeof content === 'string' ? content : JSON.stringify(content)
   const bytes = Buffer.isBuffer(content) ? content : Buffer.from(text)
-  return readSbom({ zlib, library: { exceededJsonLimit } }, bytes, { ...SBOM_LIMITS, ...limits })
+  return readSbom(bytes, { ...SBOM_LIMITS, ...limits })
 }
 const base64 = (value: object) => Buffer.from(JSON.stringify(value)).toString('base64')
 

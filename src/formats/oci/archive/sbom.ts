@@ -1,5 +1,7 @@
-import type { exceededJsonLimit, JsonLimits } from '../../../model/json-limits.js'
-import type { SideModules } from '../../../runtime/side-thread.js'
+import { gunzipSync } from 'node:zlib'
+import type { JsonLimits } from '../../../model/json-limits.js'
+import { exceededJsonLimit } from '../../../model/json-limits.js'
+import { defineReaders } from '../../../runtime/content/content-reader.js'
 import type { Descriptor, ParsedManifest } from './image-manifest.js'
 
 export const SBOM_LIMITS = {
@@ -35,15 +37,13 @@ export type SbomContent =
 
 /**
  * Lists the package URLs of an SBOM: SPDX as JSON or tag-value, or CycloneDX as JSON or XML. It may be gzipped, and inside an in-toto statement,
- * a DSSE envelope and a Sigstore bundle. Uses nothing outside itself, so a side thread can run it.
+ * a DSSE envelope and a Sigstore bundle.
  */
 export function readSbom(
-  { zlib, library }: SideModules,
   stored: Uint8Array,
   limits: JsonLimits & Record<'bytesMax' | 'componentsMax' | 'packageUrlLengthMax', number>,
 ): SbomContent {
   type Fields = Readonly<Record<string, unknown>>
-  const exceeded = (library as { exceededJsonLimit: typeof exceededJsonLimit }).exceededJsonLimit
   const fieldsOf = (value: unknown) => (typeof value === 'object' && value !== null ? value : {}) as Fields
   const listOf = (value: unknown) => (Array.isArray(value) ? value.map(fieldsOf) : [])
   const urls = new Set<string>()
@@ -69,7 +69,7 @@ export function readSbom(
   }
 
   function parse(bytes: Uint8Array): Fields {
-    const limit = exceeded(bytes, limits)
+    const limit = exceededJsonLimit(bytes, limits)
     if (limit !== undefined) throw new Error(limit)
     try {
       return fieldsOf(JSON.parse(new TextDecoder().decode(bytes)))
@@ -136,7 +136,7 @@ export function readSbom(
   function unpack(): Uint8Array {
     if (stored[0] !== 0x1f || stored[1] !== 0x8b) return stored
     try {
-      return zlib.gunzipSync(stored, { maxOutputLength: limits.bytesMax })
+      return gunzipSync(stored, { maxOutputLength: limits.bytesMax })
     } catch {
       throw new Error(`is damaged, or unpacks to more than ${limits.bytesMax} bytes`)
     }
@@ -154,3 +154,5 @@ export function readSbom(
     return { problem: (error as Error).message }
   }
 }
+
+export const SBOM_READERS = defineReaders({ readSbom })

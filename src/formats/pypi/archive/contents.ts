@@ -135,6 +135,7 @@ async function* unpacked(file: StoredFile): AsyncGenerator<Uint8Array, void, und
   let bytes = 0
   for await (const chunk of pipeline(file.read(0, file.sizeBytes), gunzip, () => {})) {
     bytes += chunk.length
+    file.countUnpacked?.(chunk.length)
     checkUnpacked(bytes, file, LIMITS.archiveUnpackedBytesMax)
     yield chunk
   }

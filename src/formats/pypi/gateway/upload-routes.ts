@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { blake2b } from '@noble/hashes/blake2.js'
 import type { FastifyInstance } from 'fastify'
+import { FILE_READERS } from '../../../archive/file-formats.js'
 import type { StreamedBody } from '../../../gateway/edge/streamed-body.js'
 import type { ReceivedFile } from '../../../gateway/files/receive-file.js'
 import { receiveFile } from '../../../gateway/files/receive-file.js'
@@ -13,7 +14,6 @@ import { unlessRefused } from '../../../model/error.js'
 import { versionsOf } from '../../../model/name-prefix.js'
 import { type PackageId, packageKey, parsePackageRef } from '../../../model/package-id.js'
 import { quoted } from '../../../model/quoted.js'
-import { inspectDistribution } from '../archive/distribution.js'
 import { parseDistributionName } from '../archive/file-name.js'
 import { normalPypiName, PYPI } from '../model/pypi-format.js'
 
@@ -41,7 +41,12 @@ export function uploadRoutes(app: FastifyInstance, parts: GatewayParts): void {
     const checkRight = () => checkPublishRight(caller, id)
     await using file = await receiveFile(parts, request, { checkRight, content, body })
     await checkDigest(fields, name, file)
-    const { metadata, readme, identity } = await inspectDistribution(name, file)
+    const { metadata, readme, identity } = await parts.readContent(
+      caller,
+      FILE_READERS.inspectDistribution,
+      name,
+      file,
+    )
     checkForm(fields, metadata.id, name)
     const { created, resembles } = await file.addTo({ metadata, readme }, { name, identity })
     const warnings = resembles.map(

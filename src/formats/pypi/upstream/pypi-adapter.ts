@@ -1,6 +1,6 @@
 import type { UpstreamAdapter } from '../../../upstream/upstream-adapter.js'
 import { PYPI_CONTENTS } from './pypi-contents.js'
-import { findPypiSource, mergePypiDocuments, PYPI_LIBRARY, readPypiDocument } from './pypi-document.js'
+import { findPypiSource, mergePypiDocuments, readPypiDocument } from './pypi-document.js'
 import { SIMPLE_ACCEPT } from './pypi-page.js'
 import { probeSimpleIndex } from './pypi-probe.js'
 
@@ -8,7 +8,6 @@ export const PYPI_ADAPTER: UpstreamAdapter = {
   pathOf: (name) => `${name}/`,
   headers: { accept: SIMPLE_ACCEPT },
   functions: { read: readPypiDocument, find: findPypiSource, merge: mergePypiDocuments },
-  library: PYPI_LIBRARY,
   listsYanked: true,
   sourceOf: ({ find }) => find(),
   contents: PYPI_CONTENTS,

@@ -1,26 +1,20 @@
-import type { SideModules } from '../../../runtime/side-thread.js'
-import type { DocumentLibrary } from '../../../upstream/document-text.js'
+import { gunzipSync, gzipSync } from 'node:zlib'
+import { documentText } from '../../../upstream/document-text.js'
 import type { MergedPart, OfferedVersion, ReadDocument, Source } from '../../../upstream/upstream-document.js'
 import type { UpstreamFile } from '../model/pypi-file.js'
 import { readProjectStatus, readSimplePage } from './pypi-page.js'
 
-/** What `readPypiDocument` calls on the side thread. */
-export const PYPI_LIBRARY = { readSimplePage, readProjectStatus }
-
 /**
- * Reads the page of a Python project into a list of {@link UpstreamFile}. Each file is offered by itself, and so is its metadata file. Runs on a
- * side thread, so it uses nothing outside itself.
+ * Reads the page of a Python project into a list of {@link UpstreamFile}. Each file is offered by itself, and so is its metadata file.
  */
 export function readPypiDocument(
-  modules: SideModules,
   body: Uint8Array,
   encoding: string,
   name: string,
   textBytesMax: number,
   page: { readonly url: string; readonly type: string },
 ): ReadDocument {
-  const library = modules.library as DocumentLibrary & typeof PYPI_LIBRARY
-  const text = library.documentText(modules, body, encoding, textBytesMax)
+  const text = documentText(body, encoding, textBytesMax)
   const strongest = (hashes: Readonly<Record<string, string>>) => {
     // SHA-256 comes first, since pages pass it on.
     const algorithm = ['sha256', 'sha512', 'sha384', 'sha1', 'md5'].find((each) => each in hashes)
@@ -28,7 +22,7 @@ export function readPypiDocument(
   }
   const files = new Map<string, UpstreamFile>()
   const versions: OfferedVersion[] = []
-  const read = library.readSimplePage
+  const read = readSimplePage
   for (const { name: filename, hashes, coreMetadata, ...rest } of read(text, page.type, page.url)) {
     if (!/^[\w.+!-]+\.(whl|tar\.\w+|tgz|zip|egg)$/.test(filename) || files.has(filename)) continue
     const hash = strongest(hashes)
@@ -42,22 +36,18 @@ export function readPypiDocument(
     if (metadataHash !== undefined)
       versions.push({ version: `${filename}.metadata`, hash: metadataHash, ...facts })
   }
-  const status = library.readProjectStatus(text)
+  const status = readProjectStatus(text)
   // A page for signing in must not make all cached files count as withdrawn.
   if (files.size === 0 && status === undefined && !/^\s*\{|links for|repository-version/i.test(text))
     throw new Error(`it is a web page without files of ${name}`)
   // A copy, as in `readNpmDocument`.
-  const document = new Uint8Array(modules.zlib.gzipSync(JSON.stringify([...files.values()])))
+  const document = new Uint8Array(gzipSync(JSON.stringify([...files.values()])))
   return { document, versions, ...(status && { status }) }
 }
 
-/** Finds out where a file or its metadata file is. Runs on a side thread, so it uses nothing outside itself. */
-export function findPypiSource(
-  { zlib }: SideModules,
-  document: Uint8Array,
-  wanted: string,
-): Source | undefined {
-  const files: UpstreamFile[] = JSON.parse(zlib.gunzipSync(document).toString())
+/** Finds out where a file or its metadata file is. */
+export function findPypiSource(document: Uint8Array, wanted: string): Source | undefined {
+  const files: UpstreamFile[] = JSON.parse(gunzipSync(document).toString())
   const found = files.find(({ filename }) => wanted === filename || wanted === `${filename}.metadata`)
   if (found?.url === undefined) return undefined
   const isMetadata = wanted !== found.filename
@@ -72,12 +62,12 @@ export function findPypiSource(
   }
 }
 
-/** Joins the files of several pages. Runs on a side thread. */
-export function mergePypiDocuments({ zlib }: SideModules, parts: readonly MergedPart[]): Uint8Array {
+/** Joins the files of several pages. */
+export function mergePypiDocuments(parts: readonly MergedPart[]): Uint8Array {
   const files = parts.flatMap(({ document, versions }) => {
     const taken = new Set(versions)
-    const all: { readonly filename: string }[] = JSON.parse(zlib.gunzipSync(document).toString())
+    const all: { readonly filename: string }[] = JSON.parse(gunzipSync(document).toString())
     return all.filter(({ filename }) => taken.has(filename))
   })
-  return new Uint8Array(zlib.gzipSync(JSON.stringify(files)))
+  return new Uint8Array(gzipSync(JSON.stringify(files)))
 }

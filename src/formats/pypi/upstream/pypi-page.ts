@@ -22,7 +22,7 @@ export const SIMPLE_ACCEPT =
   'application/vnd.pypi.simple.v1+json, application/vnd.pypi.simple.v1+html;q=0.2, text/html;q=0.1'
 
 /**
- * Reads the page of a project, in JSON or HTML. Uses nothing outside itself, so a side thread can run it.
+ * Reads the page of a project, in JSON or HTML.
  * @param pageUrl after redirects
  * @throws Error that says what the text is instead
  */

@@ -1,0 +1,47 @@
+/** A function that reads content which others have sent. Its arguments and its result are plain data, but one argument may be a file. */
+export interface ContentReader<Read extends (...input: never[]) => unknown = (...input: never[]) => unknown> {
+  /** A worker finds the function by it. */
+  readonly name: string
+  readonly read: Read
+}
+
+/** Gives each function of a table its key as a name. `src/workers/content-worker.ts` must list the table. */
+export function defineReaders<Table extends Readonly<Record<string, ContentReader['read']>>>(
+  table: Table,
+): { readonly [Name in keyof Table]: ContentReader<Table[Name]> } {
+  const readers = Object.entries(table).map(([name, read]) => [name, { name, read }])
+  return Object.fromEntries(readers)
+}
+
+/** Runs readers, each under a budget of processor time and memory. */
+export interface ContentPool {
+  /**
+   * @param sender who has sent the content, such as an account or an upstream. Senders take turns
+   * @throws what the reader throws; LIMIT_EXCEEDED beyond the budget; OVERLOADED if the system has ended the worker; SHUTTING_DOWN
+   */
+  run<Read extends ContentReader['read']>(
+    sender: string,
+    reader: ContentReader<Read>,
+    ...input: Parameters<Read>
+  ): Promise<Awaited<ReturnType<Read>>>
+}
+
+/** Bytes that can be read from any offset: in memory, on a disk, or in the blob store. */
+export interface StoredFile {
+  readonly sizeBytes: number
+  /** Its hash in hex, if that is known. */
+  readonly sha256?: string
+  /** Yields exactly these bytes. The range is inside the file. */
+  read(offset: number, lengthBytes: number): AsyncIterable<Uint8Array>
+  /** A reader calls this for what it unpacks, before it works on that. It throws if that is too much for the main thread. */
+  countUnpacked?(bytes: number): void
+}
+
+export function isStoredFile(value: unknown): value is StoredFile {
+  return typeof (value as Partial<StoredFile> | undefined)?.read === 'function'
+}
+
+/** Returns the sender for an upstream, or for all upstreams of a format. No account has a space in its name. */
+export function upstreamSender(name: string): string {
+  return `upstream ${name}`
+}

@@ -1,0 +1,41 @@
+import { type ContentReader, isStoredFile, type StoredFile } from './content-reader.js'
+
+/** A file of up to this size is read on the main thread, as long as no more than this is unpacked. A worker would cost more than it saves. */
+export const IN_PLACE_BYTES_MAX = 128 * 1024
+
+/**
+ * Runs a reader of a file on this thread, unless it turns out to need more than a little of it. Many files are not read at all.
+ * @returns undefined if the job needs a worker
+ */
+export async function tryInPlace(
+  { read }: ContentReader,
+  input: readonly unknown[],
+): Promise<{ readonly value: unknown } | undefined> {
+  const file = input.find(isStoredFile)
+  if (file === undefined) return undefined
+  let unpackedBytes = 0
+  let isTooLarge = false
+  const check = (bytes: number): void => {
+    isTooLarge ||= bytes > IN_PLACE_BYTES_MAX
+    if (isTooLarge) throw new Error('this file is too large for the main thread')
+  }
+  const counted: StoredFile = {
+    sizeBytes: file.sizeBytes,
+    async *read(offset, lengthBytes) {
+      check(file.sizeBytes)
+      yield* file.read(offset, lengthBytes)
+    },
+    countUnpacked(bytes) {
+      unpackedBytes += bytes
+      check(unpackedBytes)
+    },
+  }
+  // The reader may catch that error, or turn it into another one. So only the flag tells.
+  try {
+    const value = await read(...(input.map((each) => (each === file ? counted : each)) as never[]))
+    return isTooLarge ? undefined : { value }
+  } catch (error) {
+    if (isTooLarge) return undefined
+    throw error
+  }
+}

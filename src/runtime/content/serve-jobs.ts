@@ -1,0 +1,78 @@
+// The main thread of a worker process.
+import { once } from 'node:events'
+import { Worker } from 'node:worker_threads'
+import { defined } from '../../model/assert.js'
+import type { ContentReader, StoredFile } from './content-reader.js'
+import { ceilingFor } from './watchdog.js'
+import {
+  type DoneMessage,
+  errorToMessage,
+  type FromWorker,
+  type JobMessage,
+  type ToWorker,
+} from './worker-message.js'
+
+/** Whoever waits for a chunk, by the number of its range. */
+const pulls = new Map<number, (chunk: Uint8Array | undefined) => void>()
+let rangeCount = 0
+
+/** Runs the jobs of the parent process until that goes away. @param watchdogFile a module that calls `watchBudgets` */
+export async function serveJobs(readers: readonly ContentReader[], watchdogFile: string): Promise<void> {
+  // A terminal and systemd signal all processes at once, but the parent first finishes its requests.
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {})
+  process.on('disconnect', () => process.exit())
+  const watchdog = new Worker(watchdogFile, { execArgv: [] })
+  await once(watchdog, 'message')
+  watchdog.unref()
+
+  process.on('message', async (message: ToWorker) => {
+    if (message.type === 'chunk') return pulls.get(message.range)?.(message.chunk)
+    watchdog.postMessage(ceilingFor(message.budget))
+    const outcome = await outcomeOf(readers, message)
+    watchdog.postMessage(undefined)
+    send({ type: 'done', outcome, residentBytes: process.memoryUsage.rss() })
+  })
+  send({ type: 'ready' })
+}
+
+async function outcomeOf(
+  readers: readonly ContentReader[],
+  { reader, input, file }: JobMessage,
+): Promise<DoneMessage['outcome']> {
+  try {
+    const { read } = defined(
+      readers.find(({ name }) => name === reader),
+      `the reader ${reader} in the worker`,
+    )
+    const whole = file === undefined ? input : input.with(file.position, fileOfParent(file.sizeBytes))
+    return { value: await read(...(whole as never[])) }
+  } catch (error) {
+    return { error: errorToMessage(error) }
+  }
+}
+
+function fileOfParent(sizeBytes: number): StoredFile {
+  return {
+    sizeBytes,
+    async *read(offset, lengthBytes) {
+      const range = ++rangeCount
+      try {
+        for (let leftBytes = lengthBytes; leftBytes > 0; ) {
+          const pulled = new Promise<Uint8Array | undefined>((resolve) => pulls.set(range, resolve))
+          send({ type: 'pull', range, offset, lengthBytes })
+          const chunk = await pulled
+          if (chunk === undefined) return
+          leftBytes -= chunk.length
+          yield chunk
+        }
+      } finally {
+        pulls.delete(range)
+        send({ type: 'close', range })
+      }
+    },
+  }
+}
+
+function send(message: FromWorker): void {
+  process.send?.(message)
+}

@@ -1,0 +1,9 @@
+// A process of the pool that reads content.
+import { FILE_READERS } from '../archive/file-formats.js'
+import { SBOM_READERS } from '../formats/oci/archive/sbom.js'
+import { serveJobs } from '../runtime/content/serve-jobs.js'
+import { UPSTREAM_READERS } from '../upstream/upstream-readers.js'
+import { workerFile } from './worker-file.js'
+
+const readers = [FILE_READERS, SBOM_READERS, UPSTREAM_READERS].flatMap((table) => Object.values(table))
+await serveJobs(readers, workerFile('watchdog-worker'))

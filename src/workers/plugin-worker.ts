@@ -1,0 +1,5 @@
+// The thread of a WebAssembly plugin.
+import { createRequire } from 'node:module'
+import { runPlugin } from '../plugin/plugin-program.js'
+
+runPlugin(createRequire(import.meta.url))
