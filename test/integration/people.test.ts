@@ -125,7 +125,7 @@ test('whoever leaves is listed with the packages and service tokens that need so
 test('a reader who makes a token for publishing is told what it can do', async () => {
   await done('ada', `access grant rita reader --key ${(await done('rita', 'login')).publicKey}`)
   const { err } = await run('rita', 'token create ci --role publisher', {}, false)
-  expect(err).toMatch(/: reader in \* .*warning: rita is no publisher there/s)
+  expect(err).toMatch(/: reader in \* .*warning: rita is no publisher in \*/s)
 })
 
 test('the log of access that goes with a backup has the restricted scopes', async () => {
