@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { parseAccessScope } from '../access/access-scope.js'
+import { parsePackageRef } from '../model/package-id.js'
 import { buildIdentity } from './build-identity.js'
 
 const identity = (account: string, scope: string, use: 'build' | 'person' = 'build') => {
@@ -23,4 +24,20 @@ test.each([
 test('a build that nobody trusts for the package still signs in, so that the refusal names the package', () => {
   expect(buildIdentity([identity('bob', 'acme/')], parseAccessScope('zlib'))?.account).toBe('bob')
   expect(buildIdentity([identity('eve', '*', 'person')], undefined)).toBeUndefined()
+})
+
+test('a job that two namespaces trust signs in to the one that a package is linked to', () => {
+  const trusted = (account: string) =>
+    ({
+      account,
+      use: 'build',
+      issuer: '',
+      claims: {},
+      index: 1,
+      scope: `${account}/`,
+      linkedPrefixes: [`pypi:${account}-*`],
+    }) as const
+  expect(buildIdentity(['acme', 'labs'].map(trusted), parsePackageRef('pypi:labs-tools'))?.account).toBe(
+    'labs',
+  )
 })

@@ -18,3 +18,13 @@ test('a token has no more than it asked for, and nothing from a role that has ex
   expect(formatTokenRole(roles, token, { nowMs: 5 })).toBe('reader (asked for publisher)')
   expect(formatTokenRole(roles, token, { nowMs: 5, mode: 'open' })).toBe('publisher')
 })
+
+test('a token for a linked prefix has the role that its account has in the namespace', () => {
+  const roles = [{ role: 'publisher', scope: 'acme/' }] as const
+  const token = { role: 'publisher', scope: 'pypi:acme-*' } as const
+  const links = [{ prefix: 'pypi:acme-*', namespace: 'acme', index: 1 }] as never
+  expect([effectiveRole(roles, token), effectiveRole(roles, token, { links })]).toEqual([
+    'reader',
+    'publisher',
+  ])
+})

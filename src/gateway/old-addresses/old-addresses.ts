@@ -21,7 +21,7 @@ const LOOKUP = '/old-address'
 
 interface CachedAddress {
   readonly address: OldAddress
-  /** On the monotonic clock. */
+  /** The time is that of the monotonic clock. */
   readonly expiresMs: number
 }
 
