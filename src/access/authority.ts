@@ -160,10 +160,12 @@ export function isPublisher(context: AccessContext, holder: KeyHolder): boolean 
   const publishesIn = (scope: AccessScope): boolean =>
     includesRole(grantedRole(context, holder, scope), 'publisher')
   if (scopes.some(publishesIn)) return true
-  // A role in a namespace and a token for a format meet only in a linked prefix.
-  const links =
-    token === undefined ? [] : scopes.flatMap(({ namespace }) => linksOf(context.book.settings, namespace))
-  return links.some(({ prefix }) => publishesIn({ namespace: prefix }))
+  // A role and a token may meet only in a linked prefix, such as one for a namespace and one for a format.
+  const mayMeet = [holder.roles, scopedRolesOf(token)].every((roles) =>
+    includesRole(highest(roles), 'publisher'),
+  )
+  const links = context.book.settings?.links ?? []
+  return mayMeet && links.some(({ prefix }) => publishesIn({ namespace: prefix }))
 }
 
 export function isAdmin(context: AccessContext, holder: KeyHolder): boolean {

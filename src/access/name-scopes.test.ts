@@ -9,7 +9,7 @@ import { LIMITS } from '../model/limit.js'
 import { type Namespace, parsePackageId, parsePackageRef } from '../model/package-id.js'
 import type { AccessChange } from './access-change.js'
 import { parseAccessScope } from './access-scope.js'
-import { holderOf, retentionReaches } from './authority.js'
+import { holderOf, isPublisher, retentionReaches } from './authority.js'
 import { scopesOf } from './name-scopes.js'
 import { visibilityOf } from './people/visibility.js'
 
@@ -94,6 +94,12 @@ describe('a prefix', () => {
       expect(quotas.use(`${format}:a-b-c-d-*` as Namespace)).toMatchObject({ bytes, versions: 2 })
     }
   })
+})
+
+test('a token is that of a publisher if it meets its role only in an open link inside a restricted one', async () => {
+  await at.all(add('cy'), grant('cy', 'publisher', 'pypi:*'), link('labs', 'pypi:a-b-*'), restrict('acme/'))
+  await at.all(link('acme', 'pypi:a-*'), [changes.token('cy', 'narrow', 'pypi:a-*', 2 * NOON_MS), 'cy'])
+  expect(isPublisher(at.facts, holderOf(at.facts, realKey('narrow').keyId))).toBe(true)
 })
 
 describe('a token with several scopes', () => {
