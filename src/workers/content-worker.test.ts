@@ -47,7 +47,7 @@ test.each(Object.values<ContentReader>(FILE_READERS))(
   '$name gives in a worker what it gives in place',
   async (reader) => {
     using inWorker = vi.spyOn(WorkerProcess.prototype, 'run')
-    const input = INPUTS[reader.name as keyof typeof INPUTS] as never[]
+    const input = INPUTS[reader.name as keyof typeof INPUTS] as unknown as never[]
     const result = await pool.run('bob', reader, ...input)
     expect(inWorker).toHaveBeenCalledOnce()
     expect(result).toBeDefined()

@@ -36,14 +36,14 @@ export class Rulebook {
   readonly #invitations = new Map<KeyId, SignedAction>()
   /** The keys that own a package. */
   readonly #owners = new Map<string, KeyId>()
+  readonly #published = new Set<string>()
   readonly #approved = new Set<string>()
   #members: Configuration | undefined
 
   /** Whether a key may publish, yank and unyank versions of a package. */
   mayPublish(key: KeyId, ref: string): boolean {
     if (!this.#isGood(key)) return false
-    const isFree = !this.#owners.has(ref) && (this.#mode ?? 'open') === 'open'
-    return isFree || this.#owns(key, ref) || this.#has(key, 'publisher', ref)
+    return this.#isFree(ref) || this.#owns(key, ref) || this.#has(key, 'publisher', ref)
   }
 
   mayChange({ action, arguments: given, signer, atMs }: SignedAction): boolean {
@@ -64,7 +64,8 @@ export class Rulebook {
   }
 
   published(key: KeyId, ref: string): void {
-    if (!this.#owners.has(ref) && (this.#mode ?? 'open') === 'open') this.#owners.set(ref, key)
+    if (this.#isFree(ref)) this.#owners.set(ref, key)
+    this.#published.add(ref)
   }
 
   changed(signed: SignedAction): void {
@@ -154,6 +155,11 @@ export class Rulebook {
         .map(({ id }) => `remove ${id}`),
     ]
     return needed.find((each) => !this.#approved.has(each))
+  }
+
+  /** A package that was published by a role has no owner, and is not free either. */
+  #isFree(ref: string): boolean {
+    return !this.#published.has(ref) && (this.#mode ?? 'open') === 'open'
   }
 
   #holder(name: string): Holder {
