@@ -256,6 +256,11 @@ export class StateView implements AsyncDisposable {
     return new StoredOwners(this.#reader, () => this.accessFacts())
   }
 
+  /** The owners for a check that apply does not repeat. Log time stands still between writes, but roles must expire then too. */
+  ownersAt(wallMs: number): StoredOwners {
+    return new StoredOwners(this.#reader, () => this.accessFacts(Math.max(this.logTimeMs, wallMs)))
+  }
+
   get downloads(): StoredDownloads {
     return new StoredDownloads(this.#reader, this.#ranges, this.logTimeMs)
   }

@@ -116,6 +116,28 @@ describe('a gateway agrees', () => {
     expect((await play(steps, pages))?.error).toBeUndefined()
   })
 
+  test('a role that has expired since the last write does not repeat an upload', async () => {
+    const steps: Step[] = [
+      { do: 'add account', account: 'bob' },
+      ask('ada', 'PUT /files/*', 'file:acme/wombat.txt'),
+      { do: 'grant', holder: 'bob', role: 'publisher', scope: 'file:acme/*', hours: 1 },
+      { do: 'wait an hour' },
+      ask('bob', 'PUT /files/*', 'file:acme/wombat.txt'),
+    ]
+    expect((await play(steps, pages))?.error).toBeUndefined()
+  })
+
+  test('a role that has expired since the last write places no module inside that of another owner', async () => {
+    const steps: Step[] = [
+      { do: 'add account', account: 'bob' },
+      ask('ada', 'PUT /go/*', 'go:acme.example/labs'),
+      { do: 'grant', holder: 'bob', role: 'publisher', scope: 'go:acme.example/*', hours: 1 },
+      { do: 'wait an hour' },
+      ask('bob', 'PUT /go/*', 'go:acme.example/labs/dunnart'),
+    ]
+    expect((await play(steps, pages))?.error).toBeUndefined()
+  })
+
   test('in a guarded registry, an owner by key publishes with any role', async () => {
     const steps: Step[] = [
       { do: 'add account', account: 'bob' },

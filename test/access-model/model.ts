@@ -220,6 +220,16 @@ function publishesByRole(world: World, credential: Credential, name: string): bo
   return accountHas(world, credential, 'publisher', counted)
 }
 
+/** A new Go module inside another one needs the right to publish that one, or a role for its own path. */
+export function isInsideModuleOfOthers(world: World, caller: string, name: string): boolean {
+  const credential = validCredential(world, caller)
+  if (credential === undefined || !name.startsWith('go:') || world.packages.has(name)) return false
+  const above = [...world.packages].filter((each) => name.startsWith(`${each}/`))
+  const nearest = above.sort().at(-1)
+  if (nearest === undefined) return false
+  return !mayPublish(world, caller, nearest) && !publishesByRole(world, credential, name)
+}
+
 /** In a guarded registry, an owner by key without any role can upload nothing, but can yank. The model does not tell these apart. */
 export function isWriteDecided(world: World, caller: string, name: string): boolean {
   return world.mode === 'open' || hasRole(world, caller) || !mayPublish(world, caller, name)

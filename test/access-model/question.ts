@@ -4,6 +4,7 @@ import { type Sample, wordOf } from './formats.js'
 import {
   hasRole,
   isAdmin,
+  isInsideModuleOfOthers,
   isWriteDecided,
   mayEnter,
   mayPublish,
@@ -47,6 +48,7 @@ export function isAllowed(world: World, { caller, probe, name }: Question): bool
   if (isLogin && caller === OUTSIDER && world.mode !== 'open') return false
   if (isLogin && caller !== ANONYMOUS && validCredential(world, caller) === undefined) return false
   if (probe.kind === 'read' || probe.kind === 'list') return mayRead(world, caller, name)
+  if (probe.kind === 'publish' && isInsideModuleOfOthers(world, caller, name)) return false
   if (probe.kind !== 'enter') return mayPublish(world, caller, name)
   if (probe.mayRefuseReaders) return mayEnter(world, caller) ? undefined : false
   switch (probe.need) {
@@ -98,6 +100,7 @@ export function disagreementOf(
   if (wasAllowed(question, sample, answer))
     return expected ? undefined : 'the registry allows what the model refuses'
   if (expected) return 'the registry refuses what the model allows'
+  if (status === 409 && isInsideModuleOfOthers(world, caller, name)) return undefined
   if (![200, 401, 403, 404].includes(status)) return 'the refusal is not about access'
   const mustLookAbsent = probe.kind === 'read' && mayEnter(world, caller) && !mayRead(world, caller, name)
   return mustLookAbsent && status === 403 ? 'a hidden package does not look absent' : undefined

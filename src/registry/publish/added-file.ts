@@ -55,7 +55,8 @@ export async function storeFile(
     inside.inheritsLicense ? { ...inside.metadata, license: metadata.license } : inside.metadata,
     metadata,
   )
-  await checkClaims(context, { id: metadata.id, head: signed, content: stored, sender, signers })
+  const receivedMs = context.clock.wallMs()
+  await checkClaims(context, { id: metadata.id, head: signed, content: stored, sender, signers, receivedMs })
   if (content !== undefined) await context.uploads.check(options.caller, sizeBytes)
   const blobs = await Promise.all([
     uploaded ?? context.blobs.write(once(content as Uint8Array), { digest, sizeBytes }),

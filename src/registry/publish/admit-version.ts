@@ -77,7 +77,7 @@ export async function admitVersion(
  * @throws NOT_ALLOWED, NOT_OWNER, KEY_REVOKED, NAME_NOT_RESERVED, INVALID_ARGUMENT
  */
 export async function checkPublisher(
-  { state }: Pick<RegistryContext, 'state'>,
+  { state, clock }: Pick<RegistryContext, 'state' | 'clock'>,
   ref: PackageRef,
   publicKey: Uint8Array,
   { caller, deadlineMs }: CallOptions,
@@ -102,10 +102,10 @@ export async function checkPublisher(
     })
   {
     await using view = await state.view({ consistency: 'stale', deadlineMs })
-    if (view.owners.refusal(ref, [signer]) === undefined) return view.appliedIndex
+    if (view.ownersAt(clock.wallMs()).refusal(ref, [signer]) === undefined) return view.appliedIndex
   }
   await using newest = await state.view({ deadlineMs })
-  const refusal = newest.owners.refusal(ref, [signer])
+  const refusal = newest.ownersAt(clock.wallMs()).refusal(ref, [signer])
   if (refusal === undefined) return newest.appliedIndex
   throw refusalError(withCause(newest, refusal, ref, known?.keyId))
 }

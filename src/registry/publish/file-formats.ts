@@ -15,6 +15,8 @@ export interface NewFile {
   /** The account that has sent it, for the pool that reads content. */
   readonly sender: string
   readonly signers: readonly VerifiedKey[]
+  /** By the clock of this node. */
+  readonly receivedMs: number
 }
 
 /** The formats in which a build can get a file without naming its package. */

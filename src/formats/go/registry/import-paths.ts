@@ -103,13 +103,13 @@ function isPublic(view: StateView, path: string): boolean {
   return mayAskFor(view, { protocol: 'go', name: path })
 }
 
-function mayPublish(view: StateView, { signers }: NewFile, path: string): boolean {
-  return view.owners.signerRefusal(refOf(path), signers) === undefined
+function mayPublish(view: StateView, { signers, receivedMs }: NewFile, path: string): boolean {
+  return view.ownersAt(receivedMs).signerRefusal(refOf(path), signers) === undefined
 }
 
 /** Whether a signer was given the path. In an open registry, it may also have found it free. */
-function hasGrantedRole(view: StateView, { id, signers }: NewFile): boolean {
-  const facts = view.accessFacts()
+function hasGrantedRole(view: StateView, { id, signers, receivedMs }: NewFile): boolean {
+  const facts = view.accessFacts(Math.max(view.logTimeMs, receivedMs))
   return signers.some(({ keyId }) =>
     includesRole(grantedRole(facts, holderOf(facts, keyId), id), 'publisher'),
   )

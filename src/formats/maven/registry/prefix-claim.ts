@@ -34,14 +34,15 @@ export async function checkPluginPrefix(context: RegistryContext, file: NewFile)
     await using view = await context.state.view()
     const own = view.package(id)
     if (view.has(id, head) || (own && (await currentPrefixOf(context, sender, view, own)) === prefix)) return
+    const owners = view.ownersAt(file.receivedMs)
     const anyArtifact = { name: MAVEN.qualifiedName(`${groupId}:${ANY_ARTIFACT}`) as PackageName }
     // The publishers of a whole group may replace a public plugin for those who list their group.
-    const hasWholeGroup = view.owners.signerRefusal(anyArtifact, signers) === undefined
+    const hasWholeGroup = owners.signerRefusal(anyArtifact, signers) === undefined
     if (!hasWholeGroup) for (const group of DEFAULT_GROUPS) groups.add(group)
     for (const group of groups)
       for await (const other of view.storedRecords(MAVEN.qualifiedName(`${group}.*`))) {
         if (splitName(MAVEN.nativeName(other.ref)).groupId !== group) continue
-        if (view.owners.signerRefusal(other.ref, signers) === undefined) continue
+        if (owners.signerRefusal(other.ref, signers) === undefined) continue
         if ((await currentPrefixOf(context, sender, view, other)) === prefix) throw prefixTaken(group, prefix)
       }
     if (hasWholeGroup) return
