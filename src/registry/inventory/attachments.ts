@@ -70,7 +70,7 @@ export async function attachmentsOf(
   found.sort((one, other) => other.manifest.pushedIndex - one.manifest.pushedIndex)
   if (found.length <= RELATIVES_MAX.attachments) return found
   // Scanners and publishers each have the whole limit, so that neither displaces the other.
-  const bySender = groupBy(found, ({ manifest }) => relations.isScanner(manifest.keyId))
+  const bySender = groupBy(found, ({ keyIds }) => keyIds.every((keyId) => relations.isScanner(keyId)))
   const kept = new Set([...bySender.values()].flatMap((each) => each.slice(0, RELATIVES_MAX.attachments)))
   return found.filter((each) => kept.has(each))
 }
@@ -143,7 +143,7 @@ export function append<Key, Value>(lists: Map<Key, Value[]>, key: Key, value: Va
 export class RelationFinder {
   readonly #parents = new LRUCache<string, readonly Digest[]>({ max: CACHED_PARENTS_MAX })
 
-  of(view: StateView, ref: RepositoryRef): Relations {
+  of(view: StateView, ref: RepositoryRef, work: Pick<LongWork, 'step'>): Relations {
     const rows = view.images.in(ref)
     const manifest = (digest: Digest) => {
       const row = rows.manifest(digest)
@@ -154,8 +154,19 @@ export class RelationFinder {
       isScanner: (keyId) => isScannerKey(view.accessFacts(), keyId),
       manifest,
       referrers: async (subject) => {
-        const digests = await view.images.referrers(ref, subject, undefined, LIMITS.pageEntriesMax)
-        return digests.flatMap((digest) => manifest(digest) ?? [])
+        // Referrers are in the order of their digests, which a publisher can choose. So all are read.
+        const found: ImageManifest[] = []
+        let after: Digest | undefined
+        for (;;) {
+          const page = await view.images.referrers(ref, subject, after, LIMITS.pageEntriesMax)
+          for (const digest of page) {
+            await work.step()
+            const row = manifest(digest)
+            if (row !== undefined) found.push(row)
+          }
+          if (page.length < LIMITS.pageEntriesMax) return found
+          after = page.at(-1)
+        }
       },
       tagsAbout: (subject) =>
         TAG_ENDS.flatMap((end) => rows.tag(`sha256-${subject}.${end}` as ImageTag) ?? []).filter(

@@ -55,6 +55,11 @@ export class ImageChecks {
     this.nowMs = Math.max(view.logTimeMs, context.clock.wallMs())
   }
 
+  /** Returns the relations of a repository. Looking them up counts towards the time limit of the call. */
+  relationsIn(ref: RepositoryRef): Relations {
+    return this.context.inventory.relations.of(this.view, ref, this.work)
+  }
+
   /** Whether only keys with the right to scan brought an SBOM. It stays so when a token expires. */
   isFromScanner({ keyIds }: AttachedSbom): boolean {
     return keyIds.every((keyId) => this.#isScanner(keyId))
@@ -193,7 +198,7 @@ export async function checkPull(
     new LongWork(context.clock, 'the check of the image', LIMITS.advisoriesMs, options),
   )
   if (isExempt(view, ref, options.caller?.holder?.keyId, checks.nowMs)) return
-  const found = await checks.brokenRule(ref, context.inventory.relations.of(view, ref), manifest, rules)
+  const found = await checks.brokenRule(ref, checks.relationsIn(ref), manifest, rules)
   if (found === undefined) return
   throw new MarketplaceError({
     reason: 'PULL_REFUSED',

@@ -82,7 +82,7 @@ class Reporter {
 
   async hosted(ref: RepositoryRef, manifest: ImageManifest): Promise<ImageReports> {
     const { view, context } = this
-    const relations = context.inventory.relations.of(view, ref)
+    const relations = this.#checks.relationsIn(ref)
     const rules = pullRulesOf(view, ref)
     const images = (await this.#checks.imagesIn(relations, manifest)).slice(0, REPORT_LIMITS.imagesMax)
     this.#listedMax = Math.floor(REPORT_LIMITS.vulnerabilitiesMax / images.length)
@@ -245,8 +245,7 @@ export async function listImages(
   let next = ''
   for (const { image, place } of left) {
     const { repository, ref, digest, tags } = image
-    const refusal =
-      rules === undefined ? '' : await refusalOf(context, view, checks, image, { ...rules, scope })
+    const refusal = rules === undefined ? '' : await refusalOf(checks, image, { ...rules, scope })
     const isListed = rules === undefined ? await needsSbom(context, view, checks, image) : refusal !== ''
     if (isListed)
       images.push({ repository, digest: formatDigest(digest), tags, isCached: ref === undefined, refusal })
@@ -264,14 +263,12 @@ export async function listImages(
 }
 
 async function refusalOf(
-  context: RegistryContext,
-  view: StateView,
   checks: ImageChecks,
   { ref, digest }: KnownImage,
   rules: ScopedRules,
 ): Promise<string> {
   if (ref === undefined || !hasPullRules(rules)) return ''
-  const relations = context.inventory.relations.of(view, ref)
+  const relations = checks.relationsIn(ref)
   const manifest = relations.manifest(digest)
   return (manifest && (await checks.brokenRule(ref, relations, manifest, [rules]))?.message) ?? ''
 }

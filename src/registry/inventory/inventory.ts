@@ -130,13 +130,15 @@ export class Inventory implements AsyncDisposable {
     const found: AttachedSbom[] = []
     const counts = new Map<KeyId, number>()
     for (const { manifest, keyIds } of attachments) {
-      const count = counts.get(manifest.keyId) ?? 0
+      // A publisher can tie a scanner's other SBOMs to the image. Those count as the publisher's.
+      const attachedBy = keyIds.at(-1) ?? manifest.keyId
+      const count = counts.get(attachedBy) ?? 0
       if (count === SBOMS_PER_KEY_MAX) continue
       // A manifest can name a foreign blob by any digest.
       const layers = (await this.roles.of(manifest.digest)).sboms.filter(({ digest }) =>
         manifest.blobs.includes(digest),
       )
-      if (layers.length > 0) counts.set(manifest.keyId, count + 1)
+      if (layers.length > 0) counts.set(attachedBy, count + 1)
       const share = { namespace: relations.ref.namespace, isScanner: relations.isScanner(manifest.keyId) }
       for (const layer of layers)
         found.push({ digest: manifest.digest, keyIds, list: await this.#lists.of(layer, share) })
