@@ -1,40 +1,43 @@
 import { MarketplaceError } from '../model/error.js'
+import { Shares } from '../model/shares.js'
+import { callerName } from '../registry/access/caller-name.js'
+import type { Principal } from '../registry/context.js'
 
-/** Limits the concurrent calls of one kind, since each holds memory. A call above the limit is refused, not queued. */
+/**
+ * Limits the concurrent calls of one kind, since each holds memory. Callers have {@link Shares} of the limit. A call above its caller's share
+ * is refused, not queued.
+ */
 export class CallLimit {
-  #open = 0
+  readonly #open: Shares
 
-  /** @param what name of these calls in error messages, in the plural */
+  /**
+   * @param what name of these calls in error messages, in the plural
+   * @param scope `node` counts all callers as one, so there is no reserve above the limit
+   */
   constructor(
     private readonly what: string,
     private readonly callsMax: number,
-  ) {}
-
-  /** Runs a call. @throws OVERLOADED if the limit is reached */
-  async hold<T>(call: () => Promise<T>): Promise<T> {
-    this.enter()
-    try {
-      return await call()
-    } finally {
-      this.leave()
-    }
+    private readonly scope: 'caller' | 'node' = 'caller',
+  ) {
+    this.#open = new Shares(callsMax)
   }
 
-  /** Counts a call that starts. @throws OVERLOADED if the limit is reached */
-  enter(): void {
-    if (this.#open >= this.callsMax) {
+  /** Runs a call. @throws OVERLOADED if the caller has used up its share */
+  async hold<T>(call: () => Promise<T>, caller?: Principal): Promise<T> {
+    const name = this.scope === 'node' ? '' : callerName(caller)
+    if (!this.#open.canTake(name)) {
       throw new MarketplaceError({
         reason: 'OVERLOADED',
-        message: `this node is already running ${this.#open} ${this.what}, its limit`,
+        message: `this node is already running ${this.callsMax} ${this.what}, its limit`,
         help: 'try again after a short wait, or use another node',
       })
     }
-    this.#open++
-  }
-
-  /** Counts a call that ended. */
-  leave(): void {
-    this.#open--
+    this.#open.take(name)
+    try {
+      return await call()
+    } finally {
+      this.#open.release(name)
+    }
   }
 }
 
@@ -61,13 +64,13 @@ export function streamLimits(): StreamLimits {
     downloads: new CallLimit('downloads', 512),
     checks: new CallLimit('blob checks', 2),
     // Each keeps a snapshot of the state open, and LevelDB cannot compact the data of open snapshots.
-    backups: new CallLimit('backups', 2),
-    restores: new CallLimit('restores', 1),
-    verifications: new CallLimit('cluster verifications', 2),
-    usages: new CallLimit('usage reports', 2),
+    backups: new CallLimit('backups', 2, 'node'),
+    restores: new CallLimit('restores', 1, 'node'),
+    verifications: new CallLimit('cluster verifications', 2, 'node'),
+    usages: new CallLimit('usage reports', 2, 'node'),
     // A watch has no queue. It holds only its position and the data that its connection has not taken yet.
     watches: new CallLimit('watches', 1_000),
     // Only one rebuild runs at a time. The other calls wait for it.
-    rebuilds: new CallLimit('search index rebuilds', 4),
+    rebuilds: new CallLimit('search index rebuilds', 4, 'node'),
   }
 }

@@ -12,6 +12,7 @@ import { isDiskFull, OwnDiskFull } from '../model/disk-full.js'
 import { type ErrorReason, hasReason, MarketplaceError } from '../model/error.js'
 import { outOfService } from '../model/out-of-service.js'
 import type { CallerCheck, Credentials, KnownCaller } from '../registry/access/caller-check.js'
+import { machineOf } from '../registry/access/caller-name.js'
 import type { CallOptions, Principal } from '../registry/context.js'
 import type { Clock, Timer } from '../runtime/clock.js'
 import type { Runtime } from '../runtime/runtime.js'
@@ -188,12 +189,6 @@ function traced<T>(
   return tracer.enter(facts, typeof traceparent === 'string' ? traceparent : undefined, work)
 }
 
-/** Returns the host of `host:port`. */
-function machineOf(address: string): string {
-  const end = address.lastIndexOf(':')
-  return end === -1 ? address : address.slice(0, end)
-}
-
 /** @throws CALLER_UNKNOWN, KEY_REVOKED, NOT_ALLOWED, NO_QUORUM, OVERLOADED */
 async function admittedCaller(
   callers: NonNullable<ApiContext['callers']>,
@@ -308,7 +303,7 @@ export function clientStream<Request, Response>(
         context.clock,
         method,
         options,
-        limit.hold(() => handle(call, options)),
+        limit.hold(() => handle(call, options), options.caller),
       )
     pass(context, method, call, work, answerOnce(callback))
   }
@@ -341,7 +336,7 @@ export function serverStream<Request, Response>(
           await options.caller?.confirm?.()
           await sender.send(readableBy(call.metadata, method, message))
         }
-      })
+      }, options.caller)
     const work = (options: CallOptions) => whileAllowed(context.clock, method, options, run(options))
     pass(context, method, call, work, endStream(call))
   }

@@ -63,8 +63,9 @@ export function registryService(
       if (content.length === 0)
         return registeredToMessage(await register(registry, version, options), historyId)
       const contentHash = required(version.contentHash, 'content_hash')
-      const published = limits.uploads.hold(() =>
-        publishWhole(registry, { ...version, contentHash }, content, options),
+      const published = limits.uploads.hold(
+        () => publishWhole(registry, { ...version, contentHash }, content, options),
+        options.caller,
       )
       return registeredToMessage(await published, historyId)
     }),

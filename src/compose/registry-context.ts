@@ -28,6 +28,7 @@ import { TyposquatDetector } from '../registry/publish/typosquatting.js'
 import { WaitingUploads } from '../registry/publish/waiting-uploads.js'
 import { PopularSearches } from '../registry/search/popular-searches.js'
 import { PopularityFeed } from '../registry/search/popularity-feed.js'
+import { QUERY_LIMITS } from '../registry/search/query-queue.js'
 import { SearchFeed } from '../registry/search/search-feed.js'
 import { DownloadCounter } from '../registry/statistics/download-counter.js'
 import { UsualDependencies } from '../registry/statistics/usual-dependencies.js'
@@ -193,6 +194,11 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
     inventory,
     popularityFeed,
     searches: new PopularSearches(clock),
+    searchQueries: new Semaphore(QUERY_LIMITS.runningMax, {
+      clock,
+      waitingMax: QUERY_LIMITS.waitingMax,
+      what: 'search',
+    }),
     solver: sources.solver,
     resolutions: new Semaphore(LIMITS.resolutionsMax, {
       clock,

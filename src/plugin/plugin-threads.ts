@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os'
 import { MarketplaceError } from '../model/error.js'
+import { RoundRobin } from '../model/round-robin.js'
 import { limitModule } from './module-limit.js'
 import { PluginFault, type PluginModule, PluginThread, type PluginThreadOptions } from './plugin-thread.js'
 
@@ -17,13 +18,14 @@ export class PluginThreads implements AsyncDisposable {
   readonly #module: PluginModule
   readonly #all: PluginThread[] = []
   readonly #idle: PluginThread[] = []
-  readonly #waiting = new Set<Take>()
+  readonly #waiting: RoundRobin<Take>
 
   /** @throws PluginFault if the bytes are no module, or need too much */
   constructor(
     bytes: Uint8Array,
     private readonly options: PluginThreadOptions,
   ) {
+    this.#waiting = new RoundRobin(options.limits.pluginCallsWaitingMax)
     const { pluginMemoryBytesMax: memoryBytesMax } = options.limits
     try {
       const module = limitModule(bytes, { memoryBytesMax, tableEntriesMax: TABLE_ENTRIES_MAX })
@@ -38,9 +40,9 @@ export class PluginThreads implements AsyncDisposable {
     return this.#module.exports
   }
 
-  /** Calls an exported function. @throws PluginFault; OVERLOADED if no thread is free in time */
-  async call(name: string, input: string): ReturnType<PluginThread['call']> {
-    const thread = this.#idle.pop() ?? (this.#all.length === 0 ? this.#add() : await this.#next())
+  /** Calls an exported function. Namespaces take turns. @throws PluginFault; OVERLOADED if no thread is free in time */
+  async call(name: string, input: string, namespace = ''): ReturnType<PluginThread['call']> {
+    const thread = this.#idle.pop() ?? (this.#all.length === 0 ? this.#add() : await this.#next(namespace))
     try {
       return await thread.call(name, input)
     } finally {
@@ -59,7 +61,7 @@ export class PluginThreads implements AsyncDisposable {
   }
 
   #free(thread: PluginThread): void {
-    const [next] = this.#waiting
+    const next = this.#waiting.shift()
     if (next !== undefined) next(thread)
     // The last one is taken first.
     else if (thread.isRunning) this.#idle.push(thread)
@@ -67,12 +69,11 @@ export class PluginThreads implements AsyncDisposable {
   }
 
   /** Waits for a thread. */
-  #next(): Promise<PluginThread> {
-    const { pluginCallsWaitingMax, pluginWaitMs } = this.options.limits
-    if (this.#waiting.size >= pluginCallsWaitingMax) throw this.#overloaded()
+  #next(namespace: string): Promise<PluginThread> {
+    const { pluginWaitMs } = this.options.limits
+    if (this.#waiting.isFullFor(namespace)) throw this.#overloaded()
     return new Promise((resolve, reject) => {
       const done = () => {
-        this.#waiting.delete(take)
         clearTimeout(slow)
         clearTimeout(late)
       }
@@ -83,9 +84,10 @@ export class PluginThreads implements AsyncDisposable {
       const slow = setTimeout(() => this.#all.length < THREADS_MAX && this.#free(this.#add()), SLOW_MS)
       const late = setTimeout(() => {
         done()
+        this.#waiting.remove(namespace, take)
         reject(this.#overloaded())
       }, pluginWaitMs)
-      this.#waiting.add(take)
+      this.#waiting.push(namespace, take)
     })
   }
 

@@ -3,7 +3,13 @@ import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import { formatBytes } from '../model/size.js'
 import type { Logger } from '../runtime/logger.js'
-import { HOOK_EXPORTS, type HookName, PLUGIN_INTERFACE, type WasmPlugin } from './plugin.js'
+import {
+  HOOK_EXPORTS,
+  type HookName,
+  PLUGIN_INTERFACE,
+  type PluginVersion,
+  type WasmPlugin,
+} from './plugin.js'
 import { PluginFault, type PluginLimits } from './plugin-thread.js'
 import { PluginThreads } from './plugin-threads.js'
 
@@ -47,7 +53,8 @@ export class WasmRunner implements PluginRunner {
 
   async run(hook: HookName, input: unknown): Promise<unknown> {
     const { threads } = await this.#load()
-    const { output } = await threads.call(HOOK_EXPORTS[hook], JSON.stringify(input))
+    const { id } = input as Partial<PluginVersion>
+    const { output } = await threads.call(HOOK_EXPORTS[hook], JSON.stringify(input), id?.namespace)
     if (hook === 'afterPublish') return undefined
     try {
       return JSON.parse(output)

@@ -107,6 +107,8 @@ export interface RegistryContext extends Omit<Runtime, 'metrics'> {
   readonly inventory: Inventory
   /** Counts the search texts of this node. */
   readonly searches: PopularSearches
+  /** Lets callers take turns at the search index. */
+  readonly searchQueries: Semaphore
   /** Reads what publishers and upstreams have sent. */
   readonly content: ContentPool
   readonly solver: DependencySolver

@@ -23,6 +23,7 @@ import type {
 import { latestOf, type PackageRecord } from '../../state/package/packages.js'
 import type { StateView } from '../../state/state-view.js'
 import { stateCorrupt } from '../../state/stored-value.js'
+import { callerName } from '../access/caller-name.js'
 import type { Unstamped } from '../answer.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { LongWork } from '../long-work.js'
@@ -83,7 +84,11 @@ export async function resolveDependencies(
         : noneMeets(view, requirePackage(view, unmet.ref), unmet.requirement),
     )
   }
-  return context.resolutions.run(resolution, leftMs(), options.signal)
+  return context.resolutions.run(resolution, {
+    caller: callerName(options.caller),
+    waitMs: leftMs(),
+    signal: options.signal,
+  })
 }
 
 /** Provides packages and versions from the state to the solver. */

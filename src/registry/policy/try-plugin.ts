@@ -6,6 +6,7 @@ import { hasReason, MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import { formatPackageId, type PackageId } from '../../model/package-id.js'
 import type { ReadDemand } from '../../model/read-demand.js'
+import { callerName } from '../access/caller-name.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { openView } from '../read-view.js'
 import { storedVersionFor } from './plugin-input.js'
@@ -70,7 +71,11 @@ export async function tryPlugin(
     const [score] = await host.score(subject)
     return { ...found, refusal, score }
   }
-  return context.pluginTrials.run(trial, LIMITS.pluginWaitMs, options.signal)
+  return context.pluginTrials.run(trial, {
+    caller: callerName(options.caller),
+    waitMs: LIMITS.pluginWaitMs,
+    signal: options.signal,
+  })
 }
 
 function missing(id: PackageId): MarketplaceError {

@@ -25,6 +25,7 @@ import { findVersion } from '../package/lookup.js'
 import { findMisspelledName } from '../package/misspelled-name.js'
 import { openView } from '../read-view.js'
 import { withLinkedPrefixes } from './linked-prefixes.js'
+import { queued } from './query-queue.js'
 import { catchUp, type FoundPackage } from './search.js'
 import { searchDocument } from './search-document.js'
 import { checkSearch, findsImages, readCheckedText, readSearchText } from './search-request.js'
@@ -58,7 +59,7 @@ export async function suggest(
   const hidden = await catchUp(context, demand, options)
   const typed = demand.text.trim()
   const text = (prefixOf(typed) ?? '') + parseQueryText(typed).words
-  const found = await context.search.suggest({ text, limit, hidden })
+  const found = await queued(context, options, () => context.search.suggest({ text, limit, hidden }))
   const popular = await popularBeginningWith(context, typedName(text))
   await using view = await viewOf(context, found.appliedIndex, options)
   const suggestions: PackageId[] = []
@@ -97,7 +98,9 @@ export async function autocorrect(
 ): Promise<OfIndex & { readonly text?: string | undefined }> {
   const hidden = await catchUp(context, demand, options)
   const query = readSearchText(demand.text)
-  const { appliedIndex, text } = await context.search.correct({ text: query.words, hidden })
+  const { appliedIndex, text } = await queued(context, options, () =>
+    context.search.correct({ text: query.words, hidden }),
+  )
   return { index: appliedIndex, text: text === undefined ? undefined : withQualifiers(text, query) }
 }
 
@@ -133,7 +136,9 @@ export async function facets(
   )
   const images = findsImages(demand)
   const { appliedIndex, ...counted } = await findMisspelledName(text, (words) =>
-    context.search.facets({ text: words, ...filters, facets: wanted, limit, hidden, images }),
+    queued(context, options, () =>
+      context.search.facets({ text: words, ...filters, facets: wanted, limit, hidden, images }),
+    ),
   )
   return { index: appliedIndex, facets: counted.facets, total: counted.total, relaxed: counted.relaxed }
 }
@@ -164,7 +169,7 @@ export async function similar(
     if (source === undefined) return { index: before.appliedIndex, hits: [] }
     document = searchDocument(source)
   }
-  const found = await context.search.similar({ document, limit, hidden })
+  const found = await queued(context, options, () => context.search.similar({ document, limit, hidden }))
   await using view = await viewOf(context, found.appliedIndex, options)
   const hits = found.hits.flatMap(({ key, score }) => {
     const record = view.package(parsePackageRef(key))

@@ -23,6 +23,7 @@ import { type PlaceCodec, requestedPage } from '../page.js'
 import { type ListingQuery, PageBudget, type PageDemand } from '../page-token.js'
 import { checkHistory, checkIndex, openView } from '../read-view.js'
 import { withLinkedPrefixes } from './linked-prefixes.js'
+import { queued } from './query-queue.js'
 import { checkSearch, findsImages, readCheckedText } from './search-request.js'
 
 export interface SearchDemand extends ReadDemand {
@@ -66,7 +67,9 @@ export async function search(
   const { access: settings } = context.state.applied
   const filters = withLinkedPrefixes({ filter, conditions }, settings, options.caller?.visibility)
   const found = await findMisspelledName(text, (words) =>
-    context.search.search({ text: words, ...filters, limit: size, after, explain, hidden, images }),
+    queued(context, options, () =>
+      context.search.search({ text: words, ...filters, limit: size, after, explain, hidden, images }),
+    ),
   )
   const read = found.read === undefined ? undefined : withQualifiers(found.read, query)
   // Everybody sees popular searches. So a text counts only if an open package has its words.
@@ -176,9 +179,8 @@ export async function searchStats(
 ): Promise<SearchIndexStats> {
   const hidden = await catchUp(context, demand, options)
   const { appliedIndex, segments, pendingChanges, generation, rebuilding, ...all } = context.search.stats()
-  const documents = hidden
-    ? (await context.search.search({ text: '', limit: 1, hidden, images: true })).total
-    : all.documents
+  const findVisible = () => context.search.search({ text: '', limit: 1, hidden, images: true })
+  const documents = hidden ? (await queued(context, options, findVisible)).total : all.documents
   return { index: appliedIndex, documents, segments, pendingChanges, generation, rebuilding }
 }
 

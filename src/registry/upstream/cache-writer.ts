@@ -67,7 +67,7 @@ export class CacheWriter {
       const endMs = clock.monotonicMs() + STORE_WITHIN_MS
       while (this.idleMs() < REST_MS && this.#waiting > FEW && clock.monotonicMs() < endMs)
         await pause(clock, LOOK_MS)
-      await this.#stores.run(store, STORE_WAIT_MS)
+      await this.#stores.run(store, { waitMs: STORE_WAIT_MS })
     } finally {
       this.#waiting--
     }

@@ -4,6 +4,7 @@ import type { StoredFile } from '../../archive/stored-file.js'
 import type { Digest } from '../../model/content-hash.js'
 import type { CachedVersion, CacheKey, UpstreamProtocol } from '../../model/upstream-package.js'
 import { pause } from '../../runtime/clock.js'
+import { upstreamSender } from '../../runtime/content/content-reader.js'
 import { Semaphore } from '../../runtime/semaphore.js'
 import { once, startingWith } from '../../runtime/streams.js'
 import type { Download } from '../../upstream/download.js'
@@ -13,7 +14,7 @@ import { storedFileOf } from './cached-contents.js'
 import { PartialFile, type PartialStore } from './partial-file.js'
 
 export const FETCH_LIMITS = {
-  /** Files that one node downloads at the same time. */
+  /** Files that one node downloads at the same time for one caller. */
   downloadsMax: 96,
   waitingMax: 10_000,
   /** No client waits longer for its turn. */
@@ -113,13 +114,17 @@ export class UpstreamFetches {
     await this.#running.get(keyOf(id))?.stored
   }
 
-  /** Begins a fetch, or joins the one that runs. @throws the errors of the job, and those of the own disk, such as DISK_FULL */
-  fetch(job: FetchJob): Promise<Fetched | Pending> {
-    const { fetched, pending } = this.#running.get(keyOf(job.id)) ?? this.#start(job)
+  /**
+   * Begins a fetch, or joins the one that runs.
+   * @param caller whose share of the downloads a new fetch uses. Default: that of the upstream
+   * @throws the errors of the job, and those of the own disk, such as DISK_FULL
+   */
+  fetch(job: FetchJob, caller = upstreamSender(job.source)): Promise<Fetched | Pending> {
+    const { fetched, pending } = this.#running.get(keyOf(job.id)) ?? this.#start(job, caller)
     return Promise.race([fetched, pending])
   }
 
-  #start(job: FetchJob): Fetch {
+  #start(job: FetchJob, caller: string): Fetch {
     const { clock, openSpool } = this.context
     const key = keyOf(job.id)
     const hasFailed = this.#failed.delete(key)
@@ -147,7 +152,7 @@ export class UpstreamFetches {
         })
       return file.recording(body)
     }
-    const fetched = this.#fetch(job, share).finally(() => {
+    const fetched = this.#fetch(job, caller, share).finally(() => {
       ended?.abort()
       void partial?.[Symbol.asyncDispose]()
     })
@@ -165,12 +170,16 @@ export class UpstreamFetches {
     return fetch
   }
 
-  async #fetch(job: FetchJob, share: (download: JobDownload) => AsyncIterable<Uint8Array>): Promise<Fetched> {
+  async #fetch(
+    job: FetchJob,
+    caller: string,
+    share: (download: JobDownload) => AsyncIterable<Uint8Array>,
+  ): Promise<Fetched> {
     const { blobs, clock, isMirror } = this.context
     const download = () => job.download((opened) => this.#receive(opened, share))
     this.#downloading++
     try {
-      const received = await this.#downloads.run(download, FETCH_LIMITS.waitMs)
+      const received = await this.#downloads.run(download, { caller, waitMs: FETCH_LIMITS.waitMs })
       const { sha256, sizeBytes } = received
       const entry = { ...job.id, sha256, sizeBytes, ...(await job.describe(storedFileOf(blobs, received))) }
       // A mirror serves from its disk only what its state refers to.

@@ -215,7 +215,7 @@ class Turns {
     this.#accounts.set(account, turn)
     turn.uses++
     try {
-      return await turn.semaphore.run(send, undefined, request.body.signal)
+      return await turn.semaphore.run(send, { signal: request.body.signal })
     } finally {
       if (--turn.uses === 0) this.#accounts.delete(account)
     }
