@@ -75,7 +75,7 @@ const ROWS: Record<string, { code: readonly string[]; types?: readonly string[] 
     ],
     types: ['registry', 'rpc'],
   },
-  workers: { code: ['archive', 'plugin', 'runtime', 'upstream'] },
+  workers: { code: ['archive', 'plugin', 'runtime', 'upstream', 'gateway/body-readers'] },
   config: { code: ['model', 'trust/transparency/cosignature'] },
   client: {
     code: [

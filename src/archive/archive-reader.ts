@@ -7,6 +7,7 @@ import { LIMITS } from '../model/limit.js'
 import type { ContentDigests } from '../model/metadata.js'
 import { quietly } from '../model/quietly.js'
 import { archiveInvalid, entrySegments, foldPath } from './entry-path.js'
+import type { StoredFile } from './stored-file.js'
 import { readTar, type TarEntry } from './tar-reader.js'
 
 /** An entry with a checked path, within all limits. */
@@ -14,6 +15,9 @@ export interface ArchiveEntry extends Omit<TarEntry, 'checksum'> {
   /** Path below the top folder. Never empty. */
   readonly segments: readonly string[]
 }
+
+/** The bytes of an archive. A file is told how much is unpacked from it. */
+export type ArchiveSource = AsyncIterable<Uint8Array> | StoredFile
 
 /** Size of the pieces that go to and come from zlib's threads. Each piece costs two thread switches. */
 const PIECE_BYTES = 128 * 1024
@@ -32,6 +36,7 @@ const RATIO_FROM_BYTES = 32 * 1024 * 1024
  */
 export class ArchiveReader {
   readonly #source: AsyncIterable<Uint8Array>
+  readonly #file: StoredFile | undefined
   readonly #sha1 = createHash('sha1')
   /** Undefined if the caller computes this hash. */
   readonly #sha256: Hash | undefined
@@ -46,8 +51,10 @@ export class ArchiveReader {
   /**
    * @param knownSha256 hash of the source, if the caller computes and checks it anyway. Used in the digests unchecked.
    */
-  constructor(source: AsyncIterable<Uint8Array>, knownSha256?: Digest) {
-    this.#source = source
+  constructor(source: ArchiveSource, knownSha256?: Digest) {
+    const isStream = Symbol.asyncIterator in source
+    this.#source = isStream ? source : source.read(0, source.sizeBytes)
+    this.#file = isStream ? undefined : source
     this.#knownSha256 = knownSha256
     this.#sha256 = knownSha256 === undefined ? createHash('sha256') : undefined
   }
@@ -171,6 +178,7 @@ export class ArchiveReader {
   }
 
   #count(chunk: Uint8Array): void {
+    this.#file?.countUnpacked?.(chunk.length)
     this.#tarHash.update(chunk)
     this.#tarBytes += chunk.length
     if (this.#tarBytes > RATIO_FROM_BYTES && this.#tarBytes > this.#sizeBytes * UNPACKED_RATIO_MAX) {

@@ -5,6 +5,7 @@ import { ARCHIVE_MANAGERS } from '../model/format.js'
 import type { IndexMetadata } from '../model/index-metadata.js'
 import type { ContentDigests, PackageMetadata } from '../model/metadata.js'
 import { packageKey } from '../model/package-id.js'
+import type { ArchiveSource } from './archive-reader.js'
 import { compareManifest } from './compare-manifest.js'
 import { type ArchiveContents, noManifest, readArchive } from './inspect.js'
 import type { Manifest, ManifestOptions } from './manifest.js'
@@ -30,7 +31,7 @@ export interface InspectedPackage extends PackageManifests {
  * @throws ARCHIVE_INVALID, MANIFEST_MISMATCH, LIMIT_EXCEEDED, FILE_INVALID, and every error of the source
  */
 export async function inspectPackage(
-  source: AsyncIterable<Uint8Array>,
+  source: ArchiveSource,
   metadata: PackageMetadata,
   sha256: Digest,
   requested?: string,
@@ -42,10 +43,7 @@ export async function inspectPackage(
 }
 
 /** Reads the manifests of an archive that was accepted before. @throws every error of the source */
-export async function readManifests(
-  source: AsyncIterable<Uint8Array>,
-  sha256: Digest,
-): Promise<PackageManifests> {
+export async function readManifests(source: ArchiveSource, sha256: Digest): Promise<PackageManifests> {
   const files: string[] = []
   return manifestsOf(await readArchive(source, sha256, (path) => files.push(path)), files)
 }

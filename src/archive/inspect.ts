@@ -3,7 +3,7 @@ import type { Digest } from '../model/content-hash.js'
 import { type MarketplaceError, unlessRefused } from '../model/error.js'
 import type { IndexMetadata } from '../model/index-metadata.js'
 import type { ContentDigests } from '../model/metadata.js'
-import { ArchiveReader } from './archive-reader.js'
+import { ArchiveReader, type ArchiveSource } from './archive-reader.js'
 import { archiveInvalid } from './entry-path.js'
 import { factsOf } from './index-metadata.js'
 import {
@@ -57,15 +57,11 @@ const README_BYTES_MAX = 4 * 1024 * 1024
  * @throws ARCHIVE_INVALID with the path of the entry; LIMIT_EXCEEDED; every error of {@link readManifest}
  */
 export async function inspectArchive(
-  source: AsyncIterable<Uint8Array>,
+  source: ArchiveSource,
   knownSha256?: Digest,
   { onFile, ...options }: InspectOptions = {},
 ): Promise<ArchiveReport> {
-  return withManifest(await readArchive(source, knownSha256, onFile), options)
-}
-
-/** @throws ARCHIVE_INVALID; every error of {@link readManifest} */
-export function withManifest(contents: ArchiveContents, options: ManifestOptions): ArchiveReport {
+  const contents = await readArchive(source, knownSha256, onFile)
   const manifest = contents.manifestFor(options)
   if (manifest === undefined) throw noManifest(options)
   return { ...contents, manifest }
@@ -81,7 +77,7 @@ export function noManifest(options: ManifestOptions = {}): MarketplaceError {
  * @throws ARCHIVE_INVALID with the path of the entry; LIMIT_EXCEEDED
  */
 export async function readArchive(
-  source: AsyncIterable<Uint8Array>,
+  source: ArchiveSource,
   knownSha256?: Digest,
   onFile?: InspectOptions['onFile'],
 ): Promise<ArchiveContents> {

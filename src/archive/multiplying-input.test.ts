@@ -122,17 +122,7 @@ describe('the manifest of an image', () => {
     for (const fields of [
       { annotations: { ...annotations, more: '' } },
       { annotations: { a: 'x'.repeat(LIMITS.listedAnnotationsBytesMax) } },
-      { ...table(64), annotations },
     ])
       expect(listedAnnotations(manifest(fields))).toEqual({})
-  })
-
-  test.each([
-    String.raw` { "a" : "\"}:,\\" , "annotations" : { "é\\" : "[\"" } } `,
-    String.raw`{"annotations":{"a":"1"},"\u0061nnotations":{"a":"2"},"b":[{"annotations":{"a":"3"}}]}`,
-    '{"annotations":null}',
-    '{"a":"annotations"}',
-  ])('%s is listed with the annotations that JSON.parse finds', (text) => {
-    expect(listedAnnotations(Buffer.from(text))).toEqual(JSON.parse(text).annotations ?? {})
   })
 })

@@ -144,7 +144,11 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
   const search = withPrefixedNames(sources.search)
   const clock = nodeClock
   const random = nodeRandom
-  const describer = new ImageDescriber({ blobs, clock })
+  const content = closers.use(
+    'content workers',
+    new WorkerPool({ workerFile: workerFile('content-worker'), clock }),
+  )
+  const describer = new ImageDescriber({ blobs, content, clock })
   const searchFeed = new SearchFeed({ state, index: search, describer, clock, logger })
   closers.use('search feed', searchFeed)
   const popularityFeed = new PopularityFeed({ state, index: search, clock, logger })
@@ -160,15 +164,11 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
   closers.add('requests to other servers', () => outbound.close())
   const upstreamClient = new UpstreamClient({ outbound, clock, random, logger, metrics })
   closers.add('retries at upstream registries', () => upstreamClient.close())
-  const ociClient = new OciClient(upstreamClient, clock)
+  const ociClient = new OciClient(upstreamClient, clock, content)
   const { isMirror, temporaryFolder = tmpdir() } = sources
   const openSpool = () => new Spool([temporaryFolder], LIMITS.largeBlobBytesMax)
   const upstreamFetches = new UpstreamFetches({ state, blobs, clock, random, logger, isMirror, openSpool })
   const upstreamUses = new VersionUses({ state, clock, random, logger })
-  const content = closers.use(
-    'content workers',
-    new WorkerPool({ workerFile: workerFile('content-worker'), clock }),
-  )
   const inventory = closers.use('inventory', new Inventory({ state, blobs, content, clock, logger }))
   const plugins = closers.use(
     'plugins',
@@ -212,7 +212,7 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
     downloads: new DownloadCounter({ state, clock, random, logger }),
     changes: new ChangeHub({ state, clock }),
     lookAlikes: new TyposquatDetector({ state, clock, logger }),
-    manifests: new ManifestReader({ blobs, logger }),
+    manifests: new ManifestReader({ blobs, content, logger }),
     usualDependencies: new UsualDependencies(),
     distrustedContent: new DistrustedContent(),
     restrictedContent: new RestrictedContent(),
@@ -230,6 +230,7 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
     upstreamImages: new UpstreamImages({
       state,
       blobs,
+      content,
       ociClient,
       upstreamClient,
       upstreamFetches,

@@ -1,10 +1,12 @@
+import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import { tmpdir } from 'node:os'
 import { PassThrough } from 'node:stream'
+import type { StoredFile } from '../archive/stored-file.js'
 import type { MarketplaceClient, NewVersion } from '../client/marketplace-client.js'
 import type { StoredContent } from '../interface/package-store.js'
 import type { PublishReceipt, VersionAnswer } from '../interface/registry.js'
-import { sha256Hash } from '../model/content-hash.js'
+import { type Digest, sha256Hash } from '../model/content-hash.js'
 import { hasReason, MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import { formatPackageId, type PackageId } from '../model/package-id.js'
@@ -16,10 +18,13 @@ import type { StreamedBody } from './edge/streamed-body.js'
 import type { GatewayParts } from './gateway.js'
 import { HttpError } from './gateway-error.js'
 import { GATEWAY_LIMITS } from './gateway-limits.js'
+import { upTo } from './package-file.js'
+
+export type SentArchive = StoredFile & StoredContent
 
 /**
  * Sends a large archive to a node while it arrives. The nodes store it only when its hash follows, which waits until nothing speaks against the
- * publish. So a refused one leaves no blob. If the node dies, or is of a release that needs the hash first, the archive is sent again from a spool.
+ * publish. So a refused one leaves no blob, if it fits into the spool. If the node dies, or is of a release that needs the hash first, the archive is sent again from a spool.
  */
 export class ArchiveUpload implements AsyncDisposable {
   readonly #pipe = new PassThrough()
@@ -41,14 +46,15 @@ export class ArchiveUpload implements AsyncDisposable {
   }
 
   /**
-   * Yields the chunks that it has sent.
+   * Sends all chunks, and returns the archive as a file.
    * @param left ends the wait for a node
    * @throws LIMIT_EXCEEDED; the error of the upload once the spool cannot make up for it
    */
-  async *send(source: AsyncIterable<Uint8Array>, left: AbortSignal): AsyncGenerator<Uint8Array> {
+  async send(source: AsyncIterable<Uint8Array>, left: AbortSignal): Promise<SentArchive> {
     const { signal } = this.#ended
     const cancel = () => this.#ended.abort(left.reason)
     left.addEventListener('abort', cancel)
+    const hash = createHash('sha256')
     let sizeBytes = 0
     for await (const chunk of source) {
       sizeBytes += chunk.length
@@ -57,13 +63,15 @@ export class ArchiveUpload implements AsyncDisposable {
       const taken = isTaken || once(this.#pipe, 'drain', { signal }).catch(() => {})
       await Promise.all([taken, this.#spool.append(chunk)])
       if (signal.aborted && !this.#spool.isWhole) await this.#finish()
-      yield chunk
+      hash.update(chunk)
     }
     left.removeEventListener('abort', cancel)
+    const sha256 = hash.digest('hex') as Digest
+    return { sha256, sizeBytes, read: (offset, lengthBytes) => upTo(lengthBytes, this.#read(sha256, offset)) }
   }
 
   /** Reads the archive again. Without a spool, the nodes must store it first. */
-  async *read({ sha256 }: StoredContent, offset = 0): AsyncGenerator<Uint8Array> {
+  async *#read(sha256: Digest, offset: number): AsyncGenerator<Uint8Array> {
     if (this.#spool.isWhole) return yield* this.#spool.read(offset)
     await this.#finish()
     yield* this.client.download({ sha256, offset })

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto'
 import type { FastifyRequest } from 'fastify'
-import { type ArchiveContents, readArchive, readmeOf, withManifest } from '../archive/inspect.js'
-import { toMetadata } from '../archive/manifest.js'
+import { PACKAGE_READERS } from '../archive/package-readers.js'
+import { fileInMemory } from '../archive/stored-file.js'
 import { warningsBeforePublish } from '../client/hidden-names.js'
 import type { PublishReceipt } from '../interface/registry.js'
 import { contentOf } from '../interface/whole-content.js'
@@ -11,7 +11,7 @@ import type { ContentDigests } from '../model/metadata.js'
 import { formatPackageId, type PackageId, type PackageRef, packageKey } from '../model/package-id.js'
 import type { TagName } from '../model/tag-name.js'
 import { versionIdentity } from '../model/version.js'
-import { ArchiveUpload, holdIfSmall } from './archive-upload.js'
+import { ArchiveUpload, holdIfSmall, type SentArchive } from './archive-upload.js'
 import type { GatewayCaller } from './callers.js'
 import type { StreamedBody } from './edge/streamed-body.js'
 import type { GatewayParts } from './gateway.js'
@@ -34,7 +34,7 @@ export interface ArchiveToPublish {
 }
 
 /**
- * The archive of a publish request. A small one is held in memory. A large one is inspected and uploaded while it arrives. What it is published
+ * The archive of a publish request. A small one is held in memory. A large one is uploaded while it arrives. What it is published
  * as is said afterwards, since npm's JSON can have its fields in any order. Neither is inspected unless the caller may publish the package.
  */
 export class ReceivedArchive implements AsyncDisposable {
@@ -42,19 +42,22 @@ export class ReceivedArchive implements AsyncDisposable {
   readonly #body: StreamedBody
   #held: Uint8Array[] = []
   #upload: ArchiveUpload | undefined
-  #contents: ArchiveContents | undefined
+  #uploaded: SentArchive | undefined
   #isPublishing = false
 
   constructor(
     private readonly request: FastifyRequest,
     private readonly ref: PackageRef,
-    private readonly parts: Pick<GatewayParts, 'local' | 'logger' | 'changes' | 'callerOf' | 'stateOf'>,
+    private readonly parts: Pick<
+      GatewayParts,
+      'local' | 'logger' | 'changes' | 'callerOf' | 'stateOf' | 'readContent'
+    >,
   ) {
     this.#caller = parts.callerOf(request)
     this.#body = request.body as StreamedBody
   }
 
-  /** Reads the archive to its end. @throws ARCHIVE_INVALID, LIMIT_EXCEEDED, OVERLOADED; every error of the source */
+  /** Reads the archive to its end. @throws LIMIT_EXCEEDED, OVERLOADED; every error of the source */
   async receive(source: AsyncIterable<Uint8Array> = this.#body.chunks): Promise<void> {
     const chunks = await holdIfSmall(source, this.#body, GATEWAY_LIMITS.heldArchiveBytesMax)
     if (Array.isArray(chunks)) {
@@ -63,7 +66,7 @@ export class ReceivedArchive implements AsyncDisposable {
     }
     await this.#checkRight()
     this.#upload = new ArchiveUpload(this.#caller.client, this.parts)
-    this.#contents = await readArchive(this.#upload.send(chunks, this.#body.signal))
+    this.#uploaded = await this.#upload.send(chunks, this.#body.signal)
   }
 
   /** Says whether the package hides one of an upstream. Call it before {@link publish}. */
@@ -84,22 +87,25 @@ export class ReceivedArchive implements AsyncDisposable {
     if (upload === undefined) await this.#checkRight()
     const bytes = Buffer.concat(this.#held.splice(0))
     const held = contentOf(bytes, hash('sha256', bytes, 'hex') as Digest)
-    const contents = this.#contents ?? (await readArchive(held.read(), held.sha256))
-    const { digests } = contents
+    const file = this.#uploaded ?? { ...fileInMemory(bytes), sha256: held.sha256 }
+    const { digests, topFolder, manifestName, metadata, readme } = await this.parts.readContent(
+      this.#caller,
+      PACKAGE_READERS.describeArchive,
+      file,
+      file.sha256,
+      manager,
+    )
     checkDigests?.(digests)
-    const report = withManifest(contents, { manager, foreign: 'keep' })
-    const inside = report.manifest.metadata.id
+    const inside = metadata.id
     if (
       packageKey(inside) !== packageKey(id) ||
       versionIdentity(inside.version) !== versionIdentity(id.version)
     )
       throw badRequest(
-        `${report.manifest.file} in the archive names ${formatPackageId(inside)}, but ${formatPackageId(id)} is published`,
+        `${manifestName} in the archive names ${formatPackageId(inside)}, but ${formatPackageId(id)} is published`,
         'pack it again',
       )
-    checkFolder?.(report.topFolder, inside)
-    const readme = await readmeOf(report, () => upload?.read(digests) ?? held.read())
-    const metadata = toMetadata(report.manifest, readme && (hash('sha256', readme, 'hex') as Digest))
+    checkFolder?.(topFolder, inside)
     const version = { metadata, readme, signers: [requiredSigner], tag, npmManifest }
     const receipt = await (upload?.publish(version, digests) ??
       client.publish(version, held, { inOneMessage: true }))

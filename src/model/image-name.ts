@@ -97,9 +97,17 @@ export function toImageTag(text: string, field = 'tag'): ImageTag {
   })
 }
 
+export function isImageTag(value: unknown): value is ImageTag {
+  return typeof value === 'string' && TAG.test(value)
+}
+
+export function isImageDigest(value: unknown): boolean {
+  return typeof value === 'string' && /^sha256:[0-9a-f]{64}$/.test(value)
+}
+
 /** Reads `sha256:HEX`. @throws INVALID_ARGUMENT */
 export function toImageDigest(text: string, field = 'digest'): Digest {
-  if (/^sha256:[0-9a-f]{64}$/.test(text)) return text.slice('sha256:'.length) as Digest
+  if (isImageDigest(text)) return text.slice('sha256:'.length) as Digest
   throw new MarketplaceError({
     reason: 'INVALID_ARGUMENT',
     field,

@@ -7,11 +7,10 @@ import { contentOf } from '../../interface/whole-content.js'
 import type { Digest } from '../../model/content-hash.js'
 import { LIMITS } from '../../model/limit.js'
 import type { AddedFile } from '../../model/release-file.js'
-import { ArchiveUpload, holdIfSmall } from '../archive-upload.js'
+import { ArchiveUpload, holdIfSmall, type SentArchive } from '../archive-upload.js'
 import type { GatewayCaller } from '../callers.js'
 import type { StreamedBody } from '../edge/streamed-body.js'
 import type { GatewayParts } from '../gateway.js'
-import { upTo } from '../package-file.js'
 import { checkPublishRight } from '../publish-right.js'
 
 /** A file that has arrived. Nothing is stored for good until it is added to a version. */
@@ -66,7 +65,7 @@ async function receiveContent(
   if (Array.isArray(chunks)) return heldFile(caller, Buffer.concat(chunks.splice(0)))
   const upload = new ArchiveUpload(caller.client, parts, LIMITS.largeBlobBytesMax)
   try {
-    return await sentFile(caller, upload, upload.send(chunks, body.signal))
+    return sentFile(caller, upload, await upload.send(chunks, body.signal))
   } catch (error) {
     await upload[Symbol.asyncDispose]()
     throw error
@@ -84,21 +83,14 @@ function heldFile({ client, requiredSigner }: GatewayCaller, bytes: Uint8Array):
   }
 }
 
-async function sentFile(
+function sentFile(
   { requiredSigner }: GatewayCaller,
   upload: ArchiveUpload,
-  chunks: AsyncIterable<Uint8Array>,
-): Promise<ReceivedFile> {
-  const hash = createHash('sha256')
-  let sizeBytes = 0
-  for await (const chunk of chunks) {
-    hash.update(chunk)
-    sizeBytes += chunk.length
-  }
-  const head = { sizeBytes, sha256: hash.digest('hex') as Digest }
+  { read, ...head }: SentArchive,
+): ReceivedFile {
   return {
     ...head,
-    read: (offset, lengthBytes) => upTo(lengthBytes, upload.read(head, offset)),
+    read,
     addTo: (version, file) => upload.addFile({ ...version, signers: [requiredSigner] }, { ...head, ...file }),
     [Symbol.asyncDispose]: () => upload[Symbol.asyncDispose](),
   }

@@ -3,8 +3,9 @@ import {
   checkManifestSize,
   MANIFEST_TYPES,
   manifestInvalid,
-  parseManifest,
+  type ParsedManifest,
 } from '../../formats/oci/archive/image-manifest.js'
+import { IMAGE_READERS } from '../../formats/oci/archive/image-readers.js'
 import { assert } from '../../model/assert.js'
 import type { UploadState } from '../../model/blob-upload.js'
 import type { RequestId, SignedStatement } from '../../model/command.js'
@@ -24,6 +25,7 @@ import { proposeFor } from '../access/caller-protocol.js'
 import { withCause } from '../access/refusal-cause.js'
 import { changeRefusal } from '../access/signing-time.js'
 import { isLost } from '../blob/stored-copy.js'
+import { senderOf } from '../content-sender.js'
 import type { CallOptions, RegistryContext, ReplicatedBlob } from '../context.js'
 import { requireRequestId } from '../package/change.js'
 import { ensureBlob } from '../publish/uploaded-blob.js'
@@ -117,7 +119,8 @@ async function storeBlob(
     const refusal = view.owners.signerRefusal(change.ref, [signer])
     if (refusal !== undefined && !mayAttachSboms(view.accessFacts(), view.images.in(change.ref), signer))
       throw refusalError(withCause(view, refusal, change.ref, signer.keyId))
-    facts = factsOf(view.visibleTo(options.caller?.visibility).images.in(change.ref), change, bytes)
+    const parsed = await context.content.run(senderOf(options), IMAGE_READERS.parseManifest, bytes)
+    facts = factsOf(view.visibleTo(options.caller?.visibility).images.in(change.ref), change, parsed)
     checkChange(view, { change, signer, sizeBytes: bytes.length, manifest: facts })
   }
   return {
@@ -126,13 +129,12 @@ async function storeBlob(
   }
 }
 
-/** @throws ARCHIVE_INVALID, LIMIT_EXCEEDED, SIZE_MISMATCH */
+/** @throws ARCHIVE_INVALID, SIZE_MISMATCH */
 function factsOf(
   rows: RepositoryRows,
   { mediaType }: ImageChange & { readonly action: 'putManifest' },
-  bytes: Uint8Array,
+  parsed: ParsedManifest,
 ): ManifestFacts {
-  const parsed = parseManifest(bytes)
   if (parsed.statesMediaType && parsed.mediaType !== mediaType)
     throw manifestInvalid(`it has the mediaType ${parsed.mediaType}, but is pushed as ${mediaType}`)
   const [blobs, manifests] = [new Set<Digest>(), new Set<Digest>()]

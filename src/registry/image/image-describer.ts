@@ -1,7 +1,7 @@
 import { LRUCache } from 'lru-cache'
 import { detailsOf, kindOf, NO_DETAILS, runnable } from '../../formats/oci/archive/image-details.js'
-import { type Annotations, parseManifest } from '../../formats/oci/archive/image-manifest.js'
-import { listedAnnotations } from '../../formats/oci/archive/stored-manifest.js'
+import type { Annotations } from '../../formats/oci/archive/image-manifest.js'
+import { IMAGE_READERS } from '../../formats/oci/archive/image-readers.js'
 import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
 import type {
@@ -16,6 +16,7 @@ import { packageKey } from '../../model/package-id.js'
 import type { Clock, Timer } from '../../runtime/clock.js'
 import type { RepositoryRows } from '../../state/image/image-rows.js'
 import type { StateView } from '../../state/state-view.js'
+import { STORED_CONTENT } from '../content-sender.js'
 import type { RegistryContext } from '../context.js'
 import { readWhole } from './manifest-bytes.js'
 import { isListed, manifestRefusal, takedownRefusal } from './refused-image.js'
@@ -48,7 +49,9 @@ export class ImageDescriber {
     sizeCalculation: (annotations) => JSON.stringify(annotations).length,
   })
 
-  constructor(private readonly parts: Pick<RegistryContext, 'blobs'> & { readonly clock: Clock }) {}
+  constructor(
+    private readonly parts: Pick<RegistryContext, 'blobs' | 'content'> & { readonly clock: Clock },
+  ) {}
 
   async details(view: StateView, ref: RepositoryRef, manifest: ImageManifest): Promise<ImageDetails> {
     const key = `${packageKey(ref)}@${manifest.digest}`
@@ -63,7 +66,8 @@ export class ImageDescriber {
   async annotations(digest: Digest): Promise<Annotations> {
     const cached = this.#annotations.get(digest)
     if (cached !== undefined) return cached
-    const annotations = listedAnnotations(await readWhole(this.parts, digest))
+    const bytes = await readWhole(this.parts, digest)
+    const annotations = await this.parts.content.run(STORED_CONTENT, IMAGE_READERS.listedAnnotations, bytes)
     this.#annotations.set(digest, annotations)
     return annotations
   }
@@ -84,7 +88,7 @@ export class ImageDescriber {
     return all
   }
 
-  /** Returns undefined if a blob cannot be had in time. */
+  /** Returns undefined if a blob or a worker cannot be had in time. */
   async #read(rows: RepositoryRows, manifest: ImageManifest): Promise<Described | undefined> {
     let timer: Timer | undefined
     const late = new Promise<undefined>((resolve) => {
@@ -93,7 +97,7 @@ export class ImageDescriber {
     const unreadable = (error: unknown) =>
       error instanceof MarketplaceError ? undefined : Promise.reject(error)
     const read = (digest: Digest) => Promise.race([readWhole(this.parts, digest), late]).catch(unreadable)
-    return describe(rows, manifest, read)
+    return Promise.race([describe(this.parts.content, rows, manifest, read), late])
       .catch(unreadable)
       .finally(() => timer?.cancel())
   }
@@ -101,6 +105,7 @@ export class ImageDescriber {
 
 /** Reads only blobs of the repository: a manifest can name a foreign one by any digest. */
 async function describe(
+  pool: RegistryContext['content'],
   rows: RepositoryRows,
   manifest: ImageManifest,
   read: (digest: Digest) => Promise<Uint8Array | undefined>,
@@ -109,11 +114,11 @@ async function describe(
   if (manifest.sizeBytes > DESCRIBED_BYTES_MAX) return { details: guessedDetails(manifest), sources }
   const bytes = await read(manifest.digest)
   if (bytes === undefined) return undefined
-  const parsed = parseManifest(bytes)
+  const parsed = await pool.run(STORED_CONTENT, IMAGE_READERS.parseManifest, bytes)
   const entry = runnable(parsed)[0] ?? parsed.manifests[0]
   const image = entry && rows.manifest(entry.digest)
   if (image !== undefined) {
-    const first = await describe(rows, image, read)
+    const first = await describe(pool, rows, image, read)
     return first && { details: detailsOf(parsed, first.details), sources: [...sources, ...first.sources] }
   }
   const config =
@@ -121,7 +126,9 @@ async function describe(
   if (!config || config.sizeBytes === 0 || config.sizeBytes > DESCRIBED_BYTES_MAX)
     return { details: detailsOf(parsed), sources }
   const content = await read(config.digest)
-  return content && { details: detailsOf(parsed, content), sources: [...sources, config.digest] }
+  if (content === undefined) return undefined
+  const details = await pool.run(STORED_CONTENT, IMAGE_READERS.detailsOf, parsed, content)
+  return { details, sources: [...sources, config.digest] }
 }
 
 /** What the state alone says. */

@@ -57,9 +57,9 @@ export async function* describePackage(
   const shown = record.versions.filter(({ version, unpublished }) => !unpublished && isAsked(version))
   let [versions, manifestBytes]: [DescribedVersion[], number] = [[], 0]
   let hasReadArchives = false
-  const readArchive: ReadArchive = (sha256) => {
+  const readArchive: ReadArchive = (content) => {
     hasReadArchives = true
-    return context.manifests.read(sha256)
+    return context.manifests.read(content)
   }
   for (let from = 0; from < shown.length; from += READS_MAX) {
     const ids = shown.slice(from, from + READS_MAX).map(({ version }) => ({ ...record.ref, version }))
@@ -128,7 +128,7 @@ async function describeVersion(
   if (version === undefined) return undefined
   const files = describeFiles(view, id)
   if (files !== undefined) return { version: view.dated(version), facts: NO_INDEX_METADATA, files }
-  const derive = async () => version.content && readArchive(version.content.sha256)
+  const derive = async () => version.content && readArchive(version.content)
   const facts = view.facts(id) ?? (await derive())?.facts ?? NO_INDEX_METADATA
   const described = { version: view.dated(version), facts, npmSignature: facts.npm && view.npmSignature(id) }
   if (!npmManifests || facts.npm === undefined) return described

@@ -10,6 +10,7 @@ import type { AddedFile } from '../../model/release-file.js'
 import type { SignedFile, SignedVersion } from '../../model/signed-write.js'
 import { once } from '../../runtime/streams.js'
 import { isLost } from '../blob/stored-copy.js'
+import { senderOf } from '../content-sender.js'
 import type { CallOptions, RegistryContext, ReplicatedBlob } from '../context.js'
 import { checkClaims } from './file-formats.js'
 import { storeReadme } from './readme.js'
@@ -42,7 +43,7 @@ export async function storeFile(
             yield* (await context.blobs.read(digest, { offset, lengthBytes })).body
           },
         }
-  const sender = options.caller?.known?.holder.account?.name ?? ''
+  const sender = senderOf(options)
   const { identity, pypi, ...inside } = await context.content.run(
     sender,
     FILE_READERS.inspectFile,

@@ -1,4 +1,3 @@
-import { inspectPackage } from '../../archive/inspect-package.js'
 import type { ContentHash } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
@@ -9,7 +8,11 @@ import type { CallOptions, RegistryContext, ReplicatedBlob } from '../context.js
 import { admitVersion } from './admit-version.js'
 import { storeReadme } from './readme.js'
 import { blobsOf, proposeVersion, type Registered, type SignedVersion } from './register.js'
+import { heldArchive, inspectInPool, storedArchive } from './stored-archive.js'
 import { branch } from './tee.js'
+
+/** An archive up to this size is inspected from memory while it is stored. A larger one is read back from the blob store. */
+const HELD_BYTES_MAX = 2 * 1024 * 1024
 
 /** A version that is sent together with its content. */
 export interface VersionWithContent extends SignedVersion {
@@ -20,8 +23,8 @@ export interface VersionWithContent extends SignedVersion {
 
 /**
  * Publishes a version with its content, in three steps: check, store, propose. The header is
- * checked before the first byte of content is read. Then the content is inspected while it is sent
- * to a majority. A failure leaves at most an unreferenced blob, which is deleted after its lease
+ * checked before the first byte of content is read. Then the content is sent to a majority
+ * and inspected. A failure leaves at most an unreferenced blob, which is deleted after its lease
  * ends.
  * @throws the errors of `register`; QUOTA_EXCEEDED, HASH_MISMATCH, SIZE_MISMATCH, UPLOAD_INCOMPLETE,
  *   ARCHIVE_INVALID, MANIFEST_MISMATCH, NO_QUORUM
@@ -60,23 +63,31 @@ export async function publishWhole(
   })
 }
 
-/** Sends the content to a majority and inspects it, while reading the source only once. The readme is stored meanwhile. */
+/** Sends the content to a majority and inspects it. The readme is stored meanwhile. */
 async function storeContent(
   context: RegistryContext,
-  { metadata, contentHash, sizeBytes, npmManifest }: VersionWithContent,
+  version: VersionWithContent,
   source: AsyncIterable<Uint8Array>,
   storingReadme: Promise<ReplicatedBlob | undefined>,
-  { caller }: CallOptions,
+  options: CallOptions,
 ) {
+  const { metadata, contentHash, sizeBytes } = version
   const { first, second, fail } = branch(exactly(source, sizeBytes, formatPackageId(metadata.id)))
   const { digest } = contentHash
   const stored = context.blobs.write(first, { digest, sizeBytes }).then((blob) => {
-    context.uploads.add(caller, [blob])
+    context.uploads.add(options.caller, [blob])
     return blob
   })
+  const receive = async () => {
+    if (sizeBytes <= HELD_BYTES_MAX) return heldArchive(second)
+    for await (const _chunk of second);
+    await stored
+    return storedArchive(context.blobs, { sha256: digest, sizeBytes })
+  }
+  const inspecting = receive().then((archive) => inspectInPool(context, archive, version, options))
   const [content, inspected, readme] = await Promise.all([
     failing(stored, fail),
-    failing(inspectPackage(second, metadata, digest, npmManifest), fail),
+    failing(inspecting, fail),
     failing(storingReadme, fail),
   ])
   return { content, inspected, readme }

@@ -1,4 +1,4 @@
-import { type InspectedPackage, inspectPackage } from '../../archive/inspect-package.js'
+import type { InspectedPackage } from '../../archive/inspect-package.js'
 import type { PublishReceipt } from '../../interface/registry.js'
 import { assert } from '../../model/assert.js'
 import { MarketplaceError, unlessRefused } from '../../model/error.js'
@@ -28,6 +28,7 @@ import { viewAfterWrite } from '../view-after-write.js'
 import { storeFile } from './added-file.js'
 import { type Admission, admitVersion } from './admit-version.js'
 import { storeReadme } from './readme.js'
+import { inspectInPool, storedArchive } from './stored-archive.js'
 import { ensureBlob } from './uploaded-blob.js'
 
 export type { SignedVersion } from '../../model/signed-write.js'
@@ -73,8 +74,10 @@ export async function registerAdmitted(
   if (contentHash === undefined)
     return proposeVersion(context, version, verdict, undefined, blobsOf(readme), options)
   const content = await ensureBlob(context, contentHash.digest, options)
-  const { body } = await context.blobs.read(contentHash.digest)
-  const inspected = await inspectPackage(body, metadata, contentHash.digest, version.npmManifest)
+  // The size of a blob that only other nodes hold may be unknown.
+  const sizeBytes = content.sizeBytes || ((await context.blobs.info(content.digest))?.sizeBytes ?? 0)
+  const archive = storedArchive(context.blobs, { sha256: content.digest, sizeBytes })
+  const inspected = await inspectInPool(context, archive, version, options)
   return proposeVersion(context, version, verdict, inspected, blobsOf(content, readme), options)
 }
 

@@ -1,16 +1,18 @@
 import { runnable } from '../../formats/oci/archive/image-details.js'
-import { type ParsedManifest, parseManifest } from '../../formats/oci/archive/image-manifest.js'
+import type { ParsedManifest } from '../../formats/oci/archive/image-manifest.js'
+import { IMAGE_READERS } from '../../formats/oci/archive/image-readers.js'
 import type { Digest } from '../../model/content-hash.js'
 import { undefinedOn } from '../../model/error.js'
 import { EMPTY_DIGEST } from '../../model/image-name.js'
 import { cachedImageKey } from '../../model/upstream-image.js'
 import type { StoredTag } from '../../state/upstream/cached-versions.js'
+import { STORED_CONTENT } from '../content-sender.js'
 import type { RegistryContext } from '../context.js'
 import { readWhole } from '../image/manifest-bytes.js'
 import { readStale } from '../read-view.js'
 import { cachedIn } from './image-place.js'
 
-type Context = Pick<RegistryContext, 'state' | 'blobs'>
+type Context = Pick<RegistryContext, 'state' | 'blobs' | 'content'>
 
 /** Entries of an index that are looked at. */
 const PLATFORMS_MAX = 64
@@ -75,7 +77,7 @@ async function cachedManifest(
   )
   const bytes =
     entry && (await readWhole(context, digest).catch(undefinedOn('BLOB_NOT_FOUND', 'BLOB_CORRUPT')))
-  return bytes && parseManifest(bytes)
+  return bytes && context.content.run(STORED_CONTENT, IMAGE_READERS.parseManifest, bytes)
 }
 
 function cachedBlobs(

@@ -14,7 +14,7 @@ export const TAG_ORDER = new Intl.Collator('en', { numeric: true })
 
 /** Lists the tags of an upstream's repository that were pulled, the highest first. It asks no upstream. @throws PACKAGE_NOT_FOUND, INVALID_NAME */
 export async function describeImage(
-  context: Pick<RegistryContext, 'state' | 'blobs'>,
+  context: Pick<RegistryContext, 'state' | 'blobs' | 'content'>,
   repository: string,
   minIndex: number,
   options: CallOptions,

@@ -28,7 +28,7 @@ import { RecentAnswers } from './recent-answers.js'
 
 export type ManifestContext = Pick<
   RegistryContext,
-  'state' | 'blobs' | 'ociClient' | 'upstreamUses' | 'clock' | 'random' | 'logger'
+  'state' | 'blobs' | 'content' | 'ociClient' | 'upstreamUses' | 'clock' | 'random' | 'logger'
 >
 
 export type Manifest = Omit<FetchedManifest, 'parsed'>

@@ -1,11 +1,12 @@
 import { remoteName } from '../../access/upstream/upstream-image-names.js'
-import { listedAnnotations, manifestContents } from '../../formats/oci/archive/stored-manifest.js'
+import { IMAGE_READERS } from '../../formats/oci/archive/image-readers.js'
 import type { Referrer } from '../../formats/oci/upstream/oci-client.js'
 import type { Digest } from '../../model/content-hash.js'
 import { EMPTY_DIGEST, formatDigest, type ManifestReference } from '../../model/image-name.js'
 import { type CachedManifestFacts, cachedImageKey } from '../../model/upstream-image.js'
 import { repositoryNotFound } from '../../state/image/image-refusals.js'
 import { ruleAgainstImage } from '../../upstream/upstream-rules.js'
+import { STORED_CONTENT } from '../content-sender.js'
 import type { RegistryContext } from '../context.js'
 import { readWhole } from '../image/manifest-bytes.js'
 import { tryCatchUp } from '../read-view.js'
@@ -194,12 +195,14 @@ export class UpstreamImages {
       const facts: CachedManifestFacts = JSON.parse(manifest)
       if (evicted || facts.subject !== subject) continue
       const bytes = await readWhole(this.context, sha256)
+      const { content } = this.context
+      const { artifactType } = await content.run(STORED_CONTENT, IMAGE_READERS.manifestContents, bytes)
       referrers.push({
         mediaType: facts.mediaType,
         digest: formatDigest(sha256),
         size,
-        artifactType: manifestContents(bytes).artifactType,
-        annotations: listedAnnotations(bytes),
+        artifactType,
+        annotations: await content.run(STORED_CONTENT, IMAGE_READERS.listedAnnotations, bytes),
       })
     }
     return { index, name, referrers }

@@ -3,14 +3,31 @@ export interface ContentReader<Read extends (...input: never[]) => unknown = (..
   /** A worker finds the function by it. */
   readonly name: string
   readonly read: Read
+  /** Set if it unpacks nothing, and its work is in proportion to its arguments. Small ones are then read in place. */
+  readonly isLinear?: boolean
+  /** The URL of the module that has it, if workers do not start with it. See {@link readerInModule}. */
+  readonly moduleUrl?: string
 }
 
 /** Gives each function of a table its key as a name. `src/workers/content-worker.ts` must list the table. */
 export function defineReaders<Table extends Readonly<Record<string, ContentReader['read']>>>(
   table: Table,
+  traits: Pick<ContentReader, 'isLinear'> = {},
 ): { readonly [Name in keyof Table]: ContentReader<Table[Name]> } {
-  const readers = Object.entries(table).map(([name, read]) => [name, { name, read }])
+  const readers = Object.entries(table).map(([name, read]) => [name, { name, read, ...traits }])
   return Object.fromEntries(readers)
+}
+
+/** Returns a reader from the table `READERS` of a module. It never runs in place, so only a worker that needs the module loads it. */
+export function readerInModule(
+  moduleUrl: string,
+  name: string,
+): ContentReader<(...input: unknown[]) => unknown> {
+  const read = async (...input: unknown[]) => {
+    const { READERS } = await import(moduleUrl)
+    return READERS[name].read(...input)
+  }
+  return { name, read, moduleUrl }
 }
 
 /** Runs readers, each under a budget of processor time and memory. */
@@ -24,6 +41,11 @@ export interface ContentPool {
     reader: ContentReader<Read>,
     ...input: Parameters<Read>
   ): Promise<Awaited<ReturnType<Read>>>
+}
+
+/** Runs readers without a budget. It is for a command, which serves nobody else. */
+export const NO_POOL: ContentPool = {
+  run: async (_sender, { read }, ...input) => (await read(...input)) as never,
 }
 
 /** Bytes that can be read from any offset: in memory, on a disk, or in the blob store. */

@@ -1,18 +1,21 @@
 import { type ContentReader, isStoredFile, type StoredFile } from './content-reader.js'
+import { bytesBesideFile } from './job-input.js'
 
-/** A file of up to this size is read on the main thread, as long as no more than this is unpacked. A worker would cost more than it saves. */
+/** Content of up to this size is read on the main thread, as long as no more than this is unpacked. A worker would cost more than it saves. */
 export const IN_PLACE_BYTES_MAX = 128 * 1024
 
 /**
- * Runs a reader of a file on this thread, unless it turns out to need more than a little of it. Many files are not read at all.
+ * Runs a reader on this thread, unless it turns out to need more than a little of it. Many files are not read at all.
  * @returns undefined if the job needs a worker
  */
 export async function tryInPlace(
-  { read }: ContentReader,
+  { read, isLinear, moduleUrl }: ContentReader,
   input: readonly unknown[],
 ): Promise<{ readonly value: unknown } | undefined> {
   const file = input.find(isStoredFile)
-  if (file === undefined) return undefined
+  const isBounded = moduleUrl === undefined && (file !== undefined || isLinear)
+  if (!isBounded || bytesBesideFile(input) > IN_PLACE_BYTES_MAX) return undefined
+  if (file === undefined) return { value: await read(...(input as never[])) }
   let unpackedBytes = 0
   let isTooLarge = false
   const check = (bytes: number): void => {

@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { defined } from '../../model/assert.js'
-import type { ContentReader, StoredFile } from './content-reader.js'
+import { type ContentReader, readerInModule, type StoredFile } from './content-reader.js'
 import { ceilingFor } from './watchdog.js'
 import {
   type DoneMessage,
@@ -37,11 +37,13 @@ export async function serveJobs(readers: readonly ContentReader[], watchdogFile:
 
 async function outcomeOf(
   readers: readonly ContentReader[],
-  { reader, input, file }: JobMessage,
+  { reader, moduleUrl, input, file }: JobMessage,
 ): Promise<DoneMessage['outcome']> {
   try {
     const { read } = defined(
-      readers.find(({ name }) => name === reader),
+      moduleUrl === undefined
+        ? readers.find(({ name }) => name === reader)
+        : readerInModule(moduleUrl, reader),
       `the reader ${reader} in the worker`,
     )
     const whole = file === undefined ? input : input.with(file.position, fileOfParent(file.sizeBytes))

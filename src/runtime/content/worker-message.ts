@@ -5,6 +5,7 @@ import type { Budget } from './budget.js'
 export interface JobMessage {
   readonly type: 'job'
   readonly reader: string
+  readonly moduleUrl: string | undefined
   readonly input: readonly unknown[]
   /** Set if an argument is a file. The worker asks for its bytes as it needs them. */
   readonly file: { readonly position: number; readonly sizeBytes: number } | undefined

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
 import { MarketplaceError } from '../../model/error.js'
 import type { Clock } from '../clock.js'
@@ -7,6 +6,7 @@ import { type Budget, budgetFor, overBudget } from './budget.js'
 import { type ContentPool, type ContentReader, isStoredFile } from './content-reader.js'
 import { FairQueue } from './fair-queue.js'
 import { tryInPlace } from './in-place.js'
+import { bytesBesideFile, hashOfInput } from './job-input.js'
 import { WorkerProcess } from './worker-process.js'
 
 export const POOL_LIMITS = {
@@ -47,7 +47,7 @@ export class WorkerPool implements ContentPool, AsyncDisposable {
     ...input: Parameters<Read>
   ): Promise<Awaited<ReturnType<Read>>> {
     const inPlace = await tryInPlace(reader, input)
-    const { value } = inPlace ?? (await this.#queue.run(sender, () => this.#runInWorker(reader.name, input)))
+    const { value } = inPlace ?? (await this.#queue.run(sender, () => this.#runInWorker(reader, input)))
     return value as Awaited<ReturnType<Read>>
   }
 
@@ -56,14 +56,13 @@ export class WorkerPool implements ContentPool, AsyncDisposable {
     await Promise.all([...this.#workers].map((worker) => this.#end(worker)))
   }
 
-  async #runInWorker(reader: string, input: readonly unknown[]): Promise<{ readonly value: unknown }> {
+  async #runInWorker(reader: ContentReader, input: readonly unknown[]): Promise<{ readonly value: unknown }> {
     if (this.#isClosed) throw shuttingDown()
     const { clock } = this.parts
     const refused = this.#refused.size === 0 ? undefined : this.#refused.get(keyOf(reader, input) ?? '')
     if (refused !== undefined && clock.monotonicMs() < refused.untilMs) throw refused.error
 
-    const sizeBytes =
-      input.find(isStoredFile)?.sizeBytes ?? bytesIn(input).reduce((sum, { length }) => sum + length, 0)
+    const sizeBytes = input.find(isStoredFile)?.sizeBytes ?? bytesBesideFile(input)
     const budget = (this.parts.budgetFor ?? budgetFor)(sizeBytes)
     const worker = this.#take()
     const end = await worker.run(reader, input, budget).finally(() => this.#giveBack(worker))
@@ -102,18 +101,9 @@ export class WorkerPool implements ContentPool, AsyncDisposable {
 }
 
 /** Names a reader and the hash of its content. Undefined for a file whose hash is not known. */
-function keyOf(reader: string, input: readonly unknown[]): string | undefined {
-  const file = input.find(isStoredFile)
-  if (file !== undefined) return file.sha256 && `${reader} ${file.sha256}`
-  const hash = createHash('sha256')
-  for (const bytes of bytesIn(input)) hash.update(bytes)
-  return `${reader} ${hash.digest('hex')}`
-}
-
-/** Finds the content among the arguments of a reader. */
-function bytesIn(value: unknown): Uint8Array[] {
-  if (value instanceof Uint8Array) return [value]
-  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(bytesIn) : []
+function keyOf({ name }: ContentReader, input: readonly unknown[]): string | undefined {
+  const hash = hashOfInput(input)
+  return hash && `${name} ${hash}`
 }
 
 function shuttingDown(): MarketplaceError {

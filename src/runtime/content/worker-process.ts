@@ -3,7 +3,7 @@ import { getPriority, setPriority } from 'node:os'
 import { MarketplaceError } from '../../model/error.js'
 import { quietly } from '../../model/quietly.js'
 import { type Budget, MEMORY_BYTES_MAX, type Resource } from './budget.js'
-import { isStoredFile, type StoredFile } from './content-reader.js'
+import { type ContentReader, isStoredFile, type StoredFile } from './content-reader.js'
 import {
   type DoneMessage,
   errorFromMessage,
@@ -80,12 +80,13 @@ export class WorkerProcess implements AsyncDisposable {
   }
 
   /** @throws what the reader or its file throws; OVERLOADED if the process has ended for another reason than the budget */
-  async run(reader: string, input: readonly unknown[], budget: Budget): Promise<JobEnd> {
+  async run(reader: ContentReader, input: readonly unknown[], budget: Budget): Promise<JobEnd> {
     const position = input.findIndex(isStoredFile)
     const file = input[position] as StoredFile | undefined
     const message: ToWorker = {
       type: 'job',
-      reader,
+      reader: reader.name,
+      moduleUrl: reader.moduleUrl,
       input: input.map((each) => (each === file ? undefined : each)),
       file: file && { position, sizeBytes: file.sizeBytes },
       budget,

@@ -1,6 +1,8 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify'
+import { BODY_READERS, throwBodyError } from '../../../gateway/body-readers.js'
 import { readNewest } from '../../../gateway/cache/quorum-watch.js'
 import { findOnEitherSide } from '../../../gateway/cache/upstream-cache.js'
+import { BODIES } from '../../../gateway/edge/route-table.js'
 import type { StreamedBody } from '../../../gateway/edge/streamed-body.js'
 import type { GatewayParts } from '../../../gateway/gateway.js'
 import { badRequest } from '../../../gateway/gateway-error.js'
@@ -10,9 +12,10 @@ import { packageKey } from '../../../model/package-id.js'
 import { parseVersion } from '../../../model/version.js'
 import { CRATES_NAMESPACE } from '../model/cargo-format.js'
 import { inTimeForCargo } from './answer-time.js'
+import type { PublishedDependency } from './crate-description.js'
 import { checkFolder, parseCrateName } from './crate-name.js'
 import { isOwnIndex } from './index-file.js'
-import { type PublishedDependency, readPublishBody } from './publish-body.js'
+import { readPublishBody } from './publish-body.js'
 import { UpstreamCrate } from './upstream-crate.js'
 
 const SEARCH_SIZE = { default: 10, max: 100 } as const
@@ -32,7 +35,11 @@ interface SearchQuery {
 /** Publishing, downloading, yanking and finding crates. */
 export function crateRoutes(app: FastifyInstance, parts: GatewayParts): void {
   app.put<{ Body: StreamedBody }>('/api/v1/crates/new', async (request) => {
-    const { name, version, dependencies, crate } = await readPublishBody(request.body)
+    const { name, version, dependencies, crate } = await readPublishBody(request.body, (text) =>
+      parts
+        .readContent(parts.callerOf(request), BODY_READERS.readCrateDescription, text, BODIES.crate)
+        .catch(throwBodyError),
+    )
     const ref = parseCrateName(name)
     checkRegistries(dependencies)
     const id = { ...ref, version: parseVersion(version) }

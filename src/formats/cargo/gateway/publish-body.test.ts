@@ -1,5 +1,7 @@
 import { Readable } from 'node:stream'
 import { expect, test } from 'vitest'
+import { BODIES } from '../../../gateway/edge/route-table.js'
+import { readCrateDescription } from './crate-description.js'
 import { readPublishBody } from './publish-body.js'
 
 const DESCRIPTION = { name: 'web', vers: '1.0.0', deps: [] }
@@ -16,7 +18,10 @@ function bodyOf(description: unknown, archive = Buffer.from('crate')): Buffer {
 }
 
 async function read(...chunks: Buffer[]) {
-  const { crate, ...rest } = await readPublishBody({ chunks: Readable.from(chunks), hold() {} })
+  const { crate, ...rest } = await readPublishBody(
+    { chunks: Readable.from(chunks), hold() {} },
+    async (text) => readCrateDescription(text, BODIES.crate),
+  )
   return { ...rest, archive: Buffer.concat(await Readable.from(crate).toArray()) }
 }
 

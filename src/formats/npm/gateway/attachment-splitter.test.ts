@@ -1,5 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { parseJson } from '../../../gateway/edge/json-body.js'
+import { BODIES } from '../../../gateway/edge/route-table.js'
 import { GATEWAY_LIMITS } from '../../../gateway/gateway-limits.js'
 import { collect } from '../../../interface/whole-content.js'
 import { AttachmentSplitter } from './attachment-splitter.js'
@@ -10,7 +12,7 @@ async function split(chunks: Iterable<Buffer>, hold = (_: number) => {}) {
     yield* chunks
   }
   const archive = Buffer.from(await collect(splitter.archiveIn(body())))
-  return { archive, document: splitter.document() }
+  return { archive, document: parseJson(splitter.rest(), BODIES.npmPackage) }
 }
 
 /** A text in one chunk, in chunks of one byte, and cut in two at each place. */

@@ -51,9 +51,9 @@ export class AttachmentSplitter {
       }
   }
 
-  /** Parses the rest. @throws INVALID_ARGUMENT, LIMIT_EXCEEDED */
-  document(): unknown {
-    return parseJson(Buffer.concat(this.#kept.splice(0)), BODIES.npmPackage)
+  /** Returns the JSON without the archive. */
+  rest(): Buffer {
+    return Buffer.concat(this.#kept.splice(0))
   }
 
   /** Returns where the archive begins, or else the end of the chunk. */

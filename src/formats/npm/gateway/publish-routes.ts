@@ -1,6 +1,8 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import { BODY_READERS, throwBodyError } from '../../../gateway/body-readers.js'
 import type { GatewayCaller } from '../../../gateway/callers.js'
 import { checkType } from '../../../gateway/edge/request-body.js'
+import { BODIES } from '../../../gateway/edge/route-table.js'
 import type { StreamedBody } from '../../../gateway/edge/streamed-body.js'
 import type { GatewayParts } from '../../../gateway/gateway.js'
 import { badRequest, notOffered } from '../../../gateway/gateway-error.js'
@@ -13,7 +15,7 @@ import { parseVersion, versionIdentity } from '../../../model/version.js'
 import { AttachmentSplitter } from './attachment-splitter.js'
 import { parseNpmName } from './npm-name.js'
 import { changeOwners } from './owner-list.js'
-import { checkDeclared, type PackageWrite, readPackageBody } from './package-body.js'
+import { checkDeclared, type PackageWrite } from './package-body.js'
 import { checkRevision } from './package-revision.js'
 
 interface PackagePath {
@@ -81,7 +83,9 @@ async function changePackage(
   const splitter = new AttachmentSplitter((bytes) => body.hold(bytes))
   await using archive = new ReceivedArchive(request, ref, parts)
   await archive.receive(splitter.archiveIn(body.chunks))
-  const wanted = readPackageBody(splitter.document())
+  const wanted = await parts
+    .readContent(caller, BODY_READERS.readNpmWrite, splitter.rest(), BODIES.npmPackage)
+    .catch(throwBodyError)
   switch (wanted.kind) {
     case 'publish':
       return await publish(caller, ref, archive, wanted)

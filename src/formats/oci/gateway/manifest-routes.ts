@@ -16,7 +16,8 @@ import {
 } from '../../../model/image-name.js'
 import { LIMITS } from '../../../model/limit.js'
 import { quoted } from '../../../model/quoted.js'
-import { type ParsedManifest, parseManifest } from '../archive/image-manifest.js'
+import type { ParsedManifest } from '../archive/image-manifest.js'
+import { IMAGE_READERS } from '../archive/image-readers.js'
 import { findManifest } from './image-lookup.js'
 import { OciError } from './oci-refusal.js'
 import { createdHeaders, repositoryIn } from './oci-url.js'
@@ -59,7 +60,7 @@ export function manifestRoutes(app: FastifyInstance, parts: GatewayParts): void 
     await checkPublishRight(caller, ref)
     const { body } = request
     if ('digest' in reference) checkDigest(reference.digest, body)
-    const parsed = parseManifest(body)
+    const parsed = await parts.readContent(caller, IMAGE_READERS.parseManifest, body)
     const asked = tagsIn(request)
     const tags = [...new Set('tag' in reference ? [reference.tag, ...asked] : asked)]
     if (tags.length > LIMITS.pushedTagsMax) throw tooManyTags(tags.length)

@@ -7,12 +7,15 @@ import {
   isMediaType,
   type ManifestReference,
   toImageDigest,
-  toImageTag,
 } from '../../../model/image-name.js'
-import { exceededJsonLimit } from '../../../model/json-limits.js'
 import { LIMITS } from '../../../model/limit.js'
-import { quietly } from '../../../model/quietly.js'
 import type { Clock } from '../../../runtime/clock.js'
+import {
+  type ContentPool,
+  type ContentReader,
+  NO_POOL,
+  upstreamSender,
+} from '../../../runtime/content/content-reader.js'
 import type { OutboundStream } from '../../../runtime/outbound/outbound.js'
 import { type Download, download, isFileStatus, type RemoteFile } from '../../../upstream/download.js'
 import {
@@ -22,7 +25,9 @@ import {
   type UpstreamResponse,
 } from '../../../upstream/upstream-client.js'
 import { UpstreamFailure, unexpectedStatus } from '../../../upstream/upstream-failure.js'
-import { MANIFEST_TYPES, type ParsedManifest, parseManifest } from '../archive/image-manifest.js'
+import { MANIFEST_TYPES, type ParsedManifest } from '../archive/image-manifest.js'
+import { IMAGE_READERS } from '../archive/image-readers.js'
+import type { ListPage, Referrer } from '../archive/list-page.js'
 import {
   challengeOf,
   isAt,
@@ -44,9 +49,7 @@ export const OCI_CLIENT_LIMITS = {
 
 const MANIFEST_ACCEPT = Object.values(MANIFEST_TYPES).join(', ')
 
-export type { OciRegistry }
-
-type Fields = Readonly<Record<string, unknown>>
+export type { OciRegistry, Referrer }
 
 /** `doubtful`: the registry refuses. Docker Hub answers so for a repository that does not exist, and all do if the password is wrong. */
 export type Absence = 'absent' | 'doubtful'
@@ -57,9 +60,6 @@ export interface FetchedManifest {
   readonly bytes: Uint8Array
   readonly parsed: ParsedManifest
 }
-
-/** An entry of a list of referrers, with all fields that the registry gave it. */
-export type Referrer = Fields & { readonly digest: string }
 
 /** public.ecr.aws refuses HEAD for blobs, an address that is signed for GET does, and some proxies refuse every HEAD. */
 class HeadRefused extends Error {}
@@ -78,6 +78,7 @@ export class OciClient {
   constructor(
     private readonly client: Pick<UpstreamClient, 'get' | 'retrying'>,
     clock: Pick<Clock, 'monotonicMs'>,
+    private readonly content: ContentPool = NO_POOL,
   ) {
     this.#authenticated = new OciAuthentication(client, clock)
   }
@@ -117,7 +118,11 @@ export class OciClient {
       const expected = 'digest' in reference ? reference.digest : (statedDigest(response) ?? digest)
       if (digest !== expected) throw otherDigest(registry, name, expected, digest)
       try {
-        const parsed = parseManifest(bytes)
+        const parsed = await this.content.run(
+          upstreamSender(registry.upstream),
+          IMAGE_READERS.parseManifest,
+          bytes,
+        )
         const [sent] = String(response.headers['content-type']).split(';')
         const mediaType =
           !parsed.statesMediaType && isMediaType(sent) && sent.includes('/vnd.') ? sent : parsed.mediaType
@@ -169,12 +174,9 @@ export class OciClient {
 
   /** In ASCII order. @throws UPSTREAM_FAILED */
   async tags(registry: OciRegistry, name: string, patience?: Patience): Promise<string[] | Absence> {
-    const found = await this.#list(registry, name, 'tags/list', 'tags', patience)
+    const found = await this.#list(registry, name, 'tags/list', IMAGE_READERS.readTagPage, patience)
     if (typeof found === 'string') return found
-    const tags = found.flatMap(
-      (each) => (typeof each === 'string' && unlessRefused(() => toImageTag(each))) || [],
-    )
-    return [...new Set(tags)].sort()
+    return found.sort().filter((tag, at) => tag !== found[at - 1])
   }
 
   /** A registry without the referrers API has them in an index with the tag `sha256-HEX`. @throws UPSTREAM_FAILED */
@@ -185,22 +187,25 @@ export class OciClient {
     patience?: Patience,
   ): Promise<Referrer[]> {
     const list = (path: string) =>
-      this.#list(registry, name, path, 'manifests', patience, OCI_CLIENT_LIMITS.referrersBytesMax)
+      this.#list(
+        registry,
+        name,
+        path,
+        IMAGE_READERS.readReferrerPage,
+        patience,
+        OCI_CLIENT_LIMITS.referrersBytesMax,
+      )
     const listed = await list(`referrers/${formatDigest(subject)}`)
     const found = typeof listed === 'string' ? await list(`manifests/sha256-${subject}`) : listed
-    const isReferrer = (each: unknown): each is Referrer =>
-      digestIn((each as Fields | null)?.digest) !== undefined
-    return typeof found === 'string' ? [] : found.filter(isReferrer)
+    return typeof found === 'string' ? [] : found
   }
 
   /** Lists the repositories below the path of the address. Many registries do not. @throws UPSTREAM_FAILED */
   async catalog(registry: OciRegistry): Promise<string[] | Absence> {
-    const found = await this.#list(registry, undefined, '_catalog', 'repositories')
+    const found = await this.#list(registry, undefined, '_catalog', IMAGE_READERS.readCatalogPage)
     if (typeof found === 'string') return found
     const prefix = pathOf(registry)
-    return found.flatMap((each) =>
-      typeof each === 'string' && each.startsWith(prefix) ? [each.slice(prefix.length)] : [],
-    )
+    return found.flatMap((each) => (each.startsWith(prefix) ? [each.slice(prefix.length)] : []))
   }
 
   /** Tries address and credentials. @returns a doubt whether it is a registry. @throws UPSTREAM_FAILED */
@@ -227,15 +232,15 @@ export class OciClient {
   }
 
   /** Follows `Link` through all pages, or throws: a part must not look like the whole. */
-  async #list(
+  async #list<Entry>(
     registry: OciRegistry,
     name: string | undefined,
     path: string,
-    field: string,
+    reader: ContentReader<(body: Uint8Array, valuesMax: number) => ListPage<Entry>>,
     patience?: Patience,
     bytesMax: number = OCI_CLIENT_LIMITS.listBytesMax,
-  ): Promise<unknown[] | Absence> {
-    const pages: unknown[][] = []
+  ): Promise<Entry[] | Absence> {
+    const pages: Entry[][] = []
     let bytes = 0
     const unusable = (why: string) =>
       new UpstreamFailure(registry, `its list ${urlOf(registry, name, path)} ${why}`)
@@ -251,15 +256,12 @@ export class OciClient {
           const body = await readBody(registry, response, bytesMax)
           bytes += body.length
           if (bytes > bytesMax) throw unusable(`has more than ${bytesMax} bytes`)
-          const limits = {
-            depthMax: LIMITS.nestingLevelsMax,
-            valuesMax: bytesMax / OCI_CLIENT_LIMITS.valueBytes,
-          }
-          const exceeded = exceededJsonLimit(body, limits)
-          if (exceeded !== undefined) throw unusable(exceeded)
-          const entries = quietly(() => JSON.parse(body.toString())[field] ?? [])
-          if (!Array.isArray(entries)) throw unusable(`has no ${field}`)
-          pages.push(entries)
+          const valuesMax = bytesMax / OCI_CLIENT_LIMITS.valueBytes
+          const read = await this.content
+            .run(upstreamSender(registry.upstream), reader, body, valuesMax)
+            .catch((error: Error) => ({ problem: `cannot be read: ${error.message}` }))
+          if ('problem' in read) throw unusable(read.problem)
+          pages.push(read.entries)
           const [, next] = /<([^>]*)>[^,]*rel="?next/.exec(String(response.headers.link)) ?? []
           return {
             next: next && URL.canParse(next, response.url) ? new URL(next, response.url).href : undefined,
