@@ -1,5 +1,9 @@
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { principalOf } from '../../test/registry/principal.js'
+import { silentLogger } from '../runtime/logger.js'
+import { MemoryMetrics } from '../runtime/memory-metrics.js'
+import { nodeClock } from '../runtime/node-clock.js'
+import { clientStream, serverStream } from './call.js'
 import { streamLimits } from './call-limit.js'
 
 const endless = () => new Promise<never>(() => {})
@@ -32,4 +36,14 @@ test('a second admin cannot start a second restore', async () => {
   const { restores } = streamLimits()
   void restores.hold(endless, principalOf('ada'))
   await expect(restores.hold(done, principalOf('ben'))).rejects.toMatchObject(OVERLOADED)
+})
+
+test('streams in both directions count for their caller', async () => {
+  const api = { clock: nodeClock, logger: silentLogger, metrics: new MemoryMetrics() }
+  const { uploads: limit } = streamLimits()
+  const hold = vi.spyOn(limit, 'hold').mockImplementation(endless)
+  const callFrom = (address: string) => ({ getPeer: () => address, once() {} }) as never
+  clientStream(api, 'Upload', endless, limit)(callFrom('10.0.0.1:1'), vi.fn())
+  serverStream(api, 'Download', vi.fn(), vi.fn(), limit)(callFrom('10.0.0.2:1'))
+  expect(hold.mock.calls.map(([, caller]) => caller?.address)).toEqual(['10.0.0.1:1', '10.0.0.2:1'])
 })
