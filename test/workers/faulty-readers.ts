@@ -25,7 +25,10 @@ export const FAULTY_READERS = defineReaders({
       help: 'pack it',
     })
   },
-  pid: (_file?: StoredFile) => process.pid,
+  pid: (..._input: unknown[]) => process.pid,
+  async drain(file: StoredFile) {
+    for await (const _chunk of file.read(0, file.sizeBytes));
+  },
   async hash(file: StoredFile, unpackedBytes = 0) {
     file.countUnpacked?.(unpackedBytes)
     const hash = createHash('sha256')

@@ -58,8 +58,10 @@ function fileOfParent(sizeBytes: number): StoredFile {
     sizeBytes,
     async *read(offset, lengthBytes) {
       const range = ++rangeCount
+      // The source of a whole file may check its hash after the last byte.
+      const isWhole = lengthBytes === sizeBytes && sizeBytes > 0
       try {
-        for (let leftBytes = lengthBytes; leftBytes > 0; ) {
+        for (let leftBytes = lengthBytes; leftBytes > 0 || isWhole; ) {
           const pulled = new Promise<Uint8Array | undefined>((resolve) => pulls.set(range, resolve))
           send({ type: 'pull', range, offset, lengthBytes })
           const chunk = await pulled

@@ -106,6 +106,30 @@ test.each([
   },
 )
 
+test('a file that fails after its last byte, as one with a wrong hash does, fails its job', async () => {
+  await using pool = poolWith()
+  const error = new Error('the hash differs')
+  const file = {
+    sizeBytes: MIB,
+    async *read() {
+      yield Buffer.alloc(MIB)
+      throw error
+    },
+  }
+  await expect(pool.run('bob', FAULTY_READERS.drain, file)).rejects.toBe(error)
+})
+
+test.each([
+  ['small bytes for a linear reader', true, [Buffer.alloc(IN_PLACE_BYTES_MAX)], true],
+  ['larger ones', true, [Buffer.alloc(IN_PLACE_BYTES_MAX), { text: 'a' }], false],
+  ['small bytes for another reader', false, [CONTENT], false],
+  ['a small file and a long text', false, [fileOf(CONTENT), 'a'.repeat(IN_PLACE_BYTES_MAX + 1)], false],
+])('only bounded work stays in place: %s', async (_, isLinear, input, isInPlace) => {
+  await using pool = poolWith()
+  const pid = await pool.run('bob', { ...FAULTY_READERS.pid, isLinear }, ...input)
+  expect(pid === process.pid).toBe(isInPlace)
+})
+
 test('a closed pool has no workers, and starts none', async () => {
   const pool = poolWith()
   const pid = await pool.run('bob', FAULTY_READERS.pid)
