@@ -4,5 +4,5 @@ import { WORKERS, writeWorkers } from '../../src/workers/build.mjs'
 
 export async function setup() {
   const folder = fileURLToPath(new URL('../../.build/workers', import.meta.url))
-  await writeWorkers(folder, [...WORKERS, 'test/workers/faulty-worker.ts'])
+  await writeWorkers(folder, [...WORKERS, 'test/workers/faulty-worker.ts', 'test/workers/faulty-module.ts'])
 }
