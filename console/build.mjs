@@ -25,15 +25,15 @@ for (const name of ['page', 'account', 'login']) {
   })
   chunks.push(...output)
 }
-// Threads of the gateway run it. Browsers get no file with this ending.
+// Workers of the gateway load it. Browsers get no file with this ending.
 const { output } = await build({
   cwd: here,
-  input: { worker: 'worker.ts' },
+  input: 'page-readers.ts',
   tsconfig: join(here, '../tsconfig.json'),
   platform: 'node',
   // It has no `await using`.
   transform: { target: 'node20' },
-  output: { dir: outFolder, format: 'cjs', strict: true, entryFileNames: '[name].cjs', codeSplitting: false },
+  output: { dir: outFolder, entryFileNames: '[name].mjs', codeSplitting: false },
 })
 writeFileSync(join(outFolder, 'LICENSES.txt'), licensesOf([...chunks, ...output]))
 // Later rules win.

@@ -118,11 +118,6 @@ describe('the HTML of a readme', () => {
     expect(() => html(text)).toThrow('its HTML has more than')
   })
 
-  it('is refused while tables fill up their rows', () => {
-    const table = `${'|a'.repeat(200)}\n${'|-'.repeat(200)}\n${'b\n'.repeat(200)}\n`
-    expect(() => html(table.repeat(3))).toThrow('more than 150000 tokens')
-  })
-
   it('is refused while relative links gain a long repository', () => {
     const repository = `https://github.com/a/${'b'.repeat(1_000)}`
     expect(() => html('[a](b) '.repeat(5_000), repository)).toThrow('its HTML has more than')

@@ -6,13 +6,12 @@ import { fileAddress } from './files/addresses.js'
 import { highlighted } from './files/highlight.js'
 import { FILE_LIMITS } from './files/limits.js'
 import { Listing, type ListingData } from './files/listing.js'
+import { processorMs } from './files/processor-time.js'
 
 /** What is nested deeper is left out. */
 const NESTING_MAX = 100
 /** References can repeat a long address thousands of times. */
 const HTML_LENGTH_MAX = 4 * 1024 * 1024
-/** Of blocks. A table fills up its short rows, so a few characters can make hundreds of cells, with three tokens each. */
-const TOKENS_MAX = 150_000
 /** In front of the ids in a readme, so that none is one of the page itself. */
 const ID_PREFIX = 'readme-'
 
@@ -20,14 +19,6 @@ const markdown = new MarkdownIt({ html: true, linkify: true })
 markdown.set({ maxNesting: NESTING_MAX })
 // Other words with a dot in them, such as file names, are no addresses.
 markdown.linkify.set({ fuzzyLink: false, fuzzyEmail: false })
-
-const BlockState = markdown.block.State
-markdown.block.State = class extends BlockState {
-  override push(...token: Parameters<InstanceType<typeof BlockState>['push']>) {
-    if (this.tokens.length >= TOKENS_MAX) throw new Error(`its Markdown has more than ${TOKENS_MAX} tokens`)
-    return super.push(...token)
-  }
-}
 
 // The tokens of a reference share its address and title. Only rendering copies them, so they are counted before.
 markdown.core.ruler.push('reference_length', ({ tokens }) => {
@@ -125,7 +116,7 @@ export function formatReadme(
     namesFiles = true
     return own?.(address, part)
   }
-  const untilMs = performance.now() + FILE_LIMITS.stepMs
+  const untilMs = processorMs() + FILE_LIMITS.stepMs
   // As in `rust,no_run`.
   markdown.set({ highlight: (code, info) => highlighted(code, info.split(',')[0], untilMs) })
   const rendered = markdown.render(text)

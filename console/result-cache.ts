@@ -1,13 +1,13 @@
 import { LRUCache } from 'lru-cache'
 import { orOwnCall } from '../src/gateway/gateway-error.js'
-import { TaskFailed } from './thread-pool.js'
+import { JobFailed } from './page-jobs.js'
 
-/** A task that failed is not tried again for this long. It may have failed because the machine was busy. */
+/** A job that failed is not tried again for this long. */
 const FAILURE_MS = 5 * 60_000
 /** About what an entry takes beside its content. */
 const ENTRY_BYTES = 512
 
-/** An LRU cache of what threads made of the content of packages. Whoever asks was allowed to read that content before. */
+/** An LRU cache of what workers made of the content of packages. Whoever asks was allowed to read that content before. */
 export class ResultCache {
   readonly #kept: LRUCache<string, object>
   readonly #underWay = new Map<string, Promise<unknown>>()
@@ -29,7 +29,7 @@ export class ResultCache {
   async get<T>(parts: readonly unknown[], make: () => Promise<T>): Promise<T> {
     const key = JSON.stringify(parts)
     const kept = this.#kept.get(key)
-    if (kept instanceof TaskFailed) throw kept
+    if (kept instanceof JobFailed) throw kept
     if (kept !== undefined) return (kept as { value: T }).value
     const shared = this.#underWay.get(key) as Promise<T> | undefined
     if (shared !== undefined) return orOwnCall(shared, make)
@@ -41,7 +41,7 @@ export class ResultCache {
       if (end()) this.#kept.set(key, { value })
       return value
     } catch (error) {
-      if (end() && error instanceof TaskFailed) this.#kept.set(key, error, { ttl: FAILURE_MS })
+      if (end() && error instanceof JobFailed) this.#kept.set(key, error, { ttl: FAILURE_MS })
       throw error
     }
   }
@@ -49,6 +49,7 @@ export class ResultCache {
 
 function sizeOf(value: unknown): number {
   if (typeof value === 'string') return 2 * value.length
-  if (ArrayBuffer.isView(value)) return value.buffer.byteLength
+  // The arrays of one result share the buffer of their message.
+  if (ArrayBuffer.isView(value)) return value.byteLength
   return Object.values(value ?? {}).reduce((sum: number, each) => sum + sizeOf(each), 16)
 }

@@ -1,5 +1,3 @@
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import type { FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
 import type { VNode } from 'preact'
 import type { WhoAmI } from '../src/client/calls/access-answers.js'
@@ -14,6 +12,7 @@ import { MarketplaceError } from '../src/model/error.js'
 import { Assets } from './assets.js'
 import { VersionFiles } from './files/version-files.js'
 import { sendPage } from './page-answer.js'
+import { PageJobs } from './page-jobs.js'
 import { ClusterPage } from './pages/cluster.js'
 import { ifThere } from './pages/package-data.js'
 import { ProblemPage } from './pages/problem.js'
@@ -118,14 +117,11 @@ export function consolePages(folder: string): (parts: GatewayParts) => FastifyPl
       }
       return sendPage(request, reply, siteFor(request, me), page, status)
     })
-    // Threads start on demand, and an upgrade may have replaced the file by then.
-    const program = readFileSync(join(folder, 'worker.cjs'))
-    const files = new VersionFiles(program)
+    const jobs = new PageJobs(parts, folder)
+    const files = new VersionFiles(jobs)
     parts.purge.add(() => files.clear())
-    app.addHook('onClose', () => files[Symbol.asyncDispose]())
-    const readmes = new Readmes(program)
+    const readmes = new Readmes(jobs)
     parts.purge.add(() => readmes.clear())
-    app.addHook('onClose', () => readmes[Symbol.asyncDispose]())
     for (const routes of ROUTES) routes(app, { gateway: parts, folder, files, readmes, path, show })
 
     app.get('/', (request, reply) =>

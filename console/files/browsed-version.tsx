@@ -4,7 +4,7 @@ import type { GatewayCaller } from '../../src/gateway/callers.js'
 import type { GatewayParts } from '../../src/gateway/gateway.js'
 import { notFound } from '../../src/gateway/gateway-error.js'
 import { LATEST, refIn, releaseFilePath, versionPath } from '../../src/gateway/rest/package-path.js'
-import type { Digest } from '../../src/model/content-hash.js'
+import type { StoredContent } from '../../src/interface/package-store.js'
 import { FORMATS } from '../../src/model/format.js'
 import type { DescribedFile } from '../../src/model/package-description.js'
 import { quoted } from '../../src/model/quoted.js'
@@ -72,7 +72,7 @@ export function ownVersion(caller: GatewayCaller, data: PackageData): BrowsedVer
     version: metadata.id.version,
     page: packagePage(metadata.id),
     archive: content
-      ? storedArchive(caller, content.sha256, data.demand)
+      ? storedArchive(caller, content, data.demand)
       : 'This version was registered without an archive.',
     download: `/api/v1${versionPath(metadata.id)}/download`,
     versions: () =>
@@ -119,7 +119,7 @@ function archiveOf(caller: GatewayCaller, data: PackageData, file: DescribedFile
   if (packing === undefined) return 'Download this file to see what is in it.'
   if (packing === 'zip' && file.sizeBytes > FILE_LIMITS.zipBytesMax)
     return `This file has more than ${formatBytes(FILE_LIMITS.zipBytesMax)}. Download it to see what is in it.`
-  return { ...storedArchive(caller, file.sha256, data.demand), packing }
+  return { ...storedArchive(caller, file, data.demand), packing }
 }
 
 /** Nodes name the hash only of an archive that is cached, and that no rule holds back. */
@@ -134,7 +134,10 @@ function cachedVersion(caller: GatewayCaller, data: UpstreamData): BrowsedVersio
   return {
     version,
     page: nativePage(data.of, version),
-    archive: sha256 === undefined ? whyNot : storedArchive(caller, sha256, data.demand),
+    archive:
+      sha256 === undefined || sizeBytes === undefined
+        ? whyNot
+        : storedArchive(caller, { sha256, sizeBytes }, data.demand),
     versions: () => data.versions.flatMap((each) => (each.sha256 ? each.version : [])).reverse(),
     framed: (part, children) => (
       <UpstreamFrame data={data} part={part}>
@@ -144,7 +147,17 @@ function cachedVersion(caller: GatewayCaller, data: UpstreamData): BrowsedVersio
   }
 }
 
-function storedArchive({ client }: GatewayCaller, sha256: Digest, demand: ReadDemand): VersionArchive {
+function storedArchive(
+  caller: GatewayCaller,
+  { sha256, sizeBytes }: StoredContent,
+  demand: ReadDemand,
+): VersionArchive {
   // Without the id of a version, nodes count no download.
-  return { sha256, packing: 'tar.gz', read: () => client.download({ sha256, demand }) }
+  return {
+    sha256,
+    sizeBytes,
+    caller,
+    packing: 'tar.gz',
+    read: () => caller.client.download({ sha256, demand }),
+  }
 }

@@ -2,6 +2,7 @@ import { MANIFEST_NAMES } from '../../src/archive/manifest-names.js'
 import { type DiffLine, unifiedDiff } from './hunks.js'
 import { FILE_LIMITS } from './limits.js'
 import { type ListedFile, Listing, type ListingData, versionless } from './listing.js'
+import { processorMs } from './processor-time.js'
 import { type Excerpt, FileText, fill, type NoText, newRoom, type Room, warningsOf } from './text.js'
 
 const MANIFESTS: readonly string[] = [
@@ -54,11 +55,11 @@ export function changesOf(from: ListingData, to: ListingData, cursor: number) {
 /** Returns the diffs of one page. @param first the first line of the diff, if the page has only one file */
 export function diffsOf(files: readonly (Contents | 'large' | 'omitted')[], first?: number): FileDiff[] {
   const page = newRoom()
-  const untilMs = performance.now() + FILE_LIMITS.stepMs
+  const untilMs = processorMs() + FILE_LIMITS.stepMs
   return files.map((file) => {
     if (typeof file === 'string') return file
     // Colours end first, so that they do not take the time of later files.
-    if (performance.now() > untilMs + FILE_LIMITS.stepMs) return 'omitted'
+    if (processorMs() > untilMs + FILE_LIMITS.stepMs) return 'omitted'
     const lines = Math.min(page.lines, first === undefined ? FILE_LIMITS.changeLinesMax : page.lines)
     const room = { lines, length: page.length }
     const diff = diffOf(file, room, first ?? 1, untilMs)

@@ -25,7 +25,7 @@ export function Lines({
           <strong>{notes.join(' ')}</strong>
         </p>
       )}
-      {/* The thread that made it has escaped every character of the file. */}
+      {/* The worker that made it has escaped every character of the file. */}
       {html !== '' && <div class={`code ${kind}`} dangerouslySetInnerHTML={{ __html: html }} />}
     </>
   )

@@ -1,13 +1,14 @@
 import { applyPatch } from 'diff'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { JobFailed } from '../page-jobs.js'
 import { ResultCache } from '../result-cache.js'
-import { TaskFailed } from '../thread-pool.js'
 import { changesOf, diffsOf } from './changes.js'
 import { highlighted } from './highlight.js'
 import { unifiedDiff } from './hunks.js'
 import { FILE_LIMITS } from './limits.js'
 import { Listing } from './listing.js'
+import { processorMs } from './processor-time.js'
 import { type Excerpt, excerptOf } from './text.js'
 import { unpack } from './unpack.js'
 
@@ -112,8 +113,8 @@ describe('a file', () => {
 
   it('has no colours if they take too long, and the next one has them', () => {
     const slow = 'a'.repeat(500_000)
-    expect(highlighted(`1 ${slow}`, 'cpp', performance.now() + 1).slice(0, 3)).toBe('1 a')
-    expect(highlighted('1', 'cpp', performance.now() + 60_000)).toContain('hljs-number')
+    expect(highlighted(`1 ${slow}`, 'cpp', processorMs() + 1).slice(0, 3)).toBe('1 a')
+    expect(highlighted('1', 'cpp', processorMs() + 60_000)).toContain('hljs-number')
   })
 
   it('is shown in pages, or not at all', () => {
@@ -204,7 +205,7 @@ it('a cache shares work, keeps results and failed tasks within its size, and kee
   expect(
     await costOf(
       () => get('c', new Error()),
-      () => get('c', new TaskFailed('')),
+      () => get('c', new JobFailed('')),
       () => get('c'),
     ),
   ).toBe(2)

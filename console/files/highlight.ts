@@ -22,6 +22,7 @@ import typescript from 'highlight.js/lib/languages/typescript'
 import xml from 'highlight.js/lib/languages/xml'
 import yaml from 'highlight.js/lib/languages/yaml'
 import { FILE_LIMITS } from './limits.js'
+import { processorMs, withProcessorTime } from './processor-time.js'
 
 const LANGUAGES = {
   bash,
@@ -72,24 +73,31 @@ export function escaped(text: string): string {
 
 /**
  * Returns the HTML of code. It has syntax colours if the language is known and they are ready in time.
- * @param untilMs on the clock of `performance`
+ * @param untilMs on the clock of {@link processorMs}
  */
 export function highlighted(code: string, language: string | undefined, untilMs: number): string {
-  const timeout = Math.floor(untilMs - performance.now())
+  const leftMs = Math.floor(untilMs - processorMs())
   if (
     !language ||
     !highlighter.getLanguage(language) ||
-    timeout < 1 ||
+    leftMs < 1 ||
     code.length > FILE_LIMITS.colouredLengthMax
   )
     return escaped(code)
+  return withProcessorTime(leftMs, (timeoutMs) => tryHighlight(code, language, timeoutMs)) ?? escaped(code)
+}
+
+/** Returns undefined after the timeout. */
+function tryHighlight(code: string, language: string, timeoutMs: number): string | undefined {
   try {
     // Nothing else interrupts a regular expression.
     const run = () => highlighter.highlight(code, { language, ignoreIllegals: true }).value
-    return runInNewContext('run()', { run }, { timeout })
-  } catch {
+    return runInNewContext('run()', { run }, { timeout: timeoutMs })
+  } catch (error) {
     // It may have stopped in the middle of compiling a language.
     highlighter = newHighlighter()
-    return escaped(code)
+    return (error as NodeJS.ErrnoException).code === 'ERR_SCRIPT_EXECUTION_TIMEOUT'
+      ? undefined
+      : escaped(code)
   }
 }

@@ -1,4 +1,5 @@
 import { diffArrays } from 'diff'
+import { withProcessorTime } from './processor-time.js'
 
 /** Unchanged lines around a change, as in `diff -u`. */
 const CONTEXT_LINES = 3
@@ -14,9 +15,9 @@ export interface DiffLine {
   readonly header?: string
 }
 
-/** Returns the unified diff of two lists of lines. If the shortest one takes longer than `timeoutMs`, one change covers all that differs. */
-export function unifiedDiff(before: readonly string[], after: readonly string[], timeoutMs: number) {
-  const { pairs, isShortest } = commonLines(before, after, timeoutMs)
+/** Returns the unified diff of two lists of lines. If the shortest one takes more processor time than `allowedMs`, one change covers all that differs. */
+export function unifiedDiff(before: readonly string[], after: readonly string[], allowedMs: number) {
+  const { pairs, isShortest } = commonLines(before, after, allowedMs)
   const all: DiffLine[] = []
   let [old, now] = [0, 0]
   for (const [oldEnd, newEnd] of [...pairs, [before.length, after.length] as const]) {
@@ -44,7 +45,7 @@ function range(first: number, end: number): string {
 }
 
 /** Returns the positions of a longest common subsequence. */
-function commonLines(before: readonly string[], after: readonly string[], timeout: number) {
+function commonLines(before: readonly string[], after: readonly string[], allowedMs: number) {
   const shorter = Math.min(before.length, after.length)
   let [head, tail] = [0, 0]
   while (head < shorter && before[head] === after[head]) head++
@@ -55,11 +56,9 @@ function commonLines(before: readonly string[], after: readonly string[], timeou
     return [...own.keys()].slice(head, own.length - tail).filter((at) => known.has(own[at]!))
   }
   const [olds, news] = [shared(before, after), shared(after, before)]
-  const parts = diffArrays(
-    olds.map((at) => before[at]),
-    news.map((at) => after[at]),
-    { timeout },
-  )
+  const oldLines = olds.map((at) => before[at])
+  const newLines = news.map((at) => after[at])
+  const parts = withProcessorTime(allowedMs, (timeout) => diffArrays(oldLines, newLines, { timeout }))
   const pairs = Array.from({ length: head }, (_, at): readonly [number, number] => [at, at])
   let [old, now] = [0, 0]
   for (const { added, removed, count } of parts ?? []) {

@@ -7,7 +7,7 @@ export const FILE_LIMITS = {
   fileBytesMax: 16 * MIB,
   /** An archive is cached in blocks. Each has the files that begin within this many bytes. */
   blockBytes: 16 * MIB,
-  /** A zip is read from its end, so a thread holds all of it. A larger one is not browsed. */
+  /** A zip is read from its end, so a worker holds all of it. A larger one is not browsed. */
   zipBytesMax: 128 * MIB,
   /** Of the list of all files of an archive. */
   listingBytesMax: 64 * MIB,
@@ -28,13 +28,8 @@ export const FILE_LIMITS = {
   /** What one page of changes reads. */
   comparedBytesMax: 8 * MIB,
   comparedBlocksMax: 4,
-  /** After this, a text has no colours, a diff is not the shortest one, and a page of changes leaves out the other files. */
+  /** After this much processor time, a text has no colours, a diff is not the shortest one, and a page of changes leaves out the other files. */
   stepMs: 2_000,
-  /** After this, a thread is ended. */
-  unpackMs: 60_000,
-  formatMs: 15_000,
-  /** Threads that unpack, and as many that format. One hard archive leaves one to all others. */
-  threadsMax: 2,
   cachedArchiveBytesMax: 192 * MIB,
   cachedPageBytesMax: 32 * MIB,
   /** Of the files that are on their way to browsers. Small ones fit into the buffer of a socket, and do not count. */

@@ -20,7 +20,7 @@ export interface FolderEntry {
   readonly executable?: boolean
 }
 
-/** Only flat arrays: another thread gets 100,000 files with one copy, and parses none that it does not need. */
+/** Only flat arrays: another process gets 100,000 files with one copy, and parses none that it does not need. */
 export interface ListingData {
   /** The JSON of each file, sorted by {@link keyOf}. */
   readonly rows: Uint8Array

@@ -6,6 +6,7 @@ import { startOfText } from '../../src/model/quoted.js'
 import { escaped, highlighted, languageOf } from './highlight.js'
 import { BYTE_BASE, INVISIBLE, nameOf } from './invisible.js'
 import { FILE_LIMITS } from './limits.js'
+import { processorMs } from './processor-time.js'
 
 /** Why a file is not shown as text. */
 export type NoText = 'binary' | 'large'
@@ -161,7 +162,7 @@ export function excerptOf(
   const text = FileText.of(path, bytes)
   if (typeof text === 'string') return text
   const { lines, endings, encoding } = text
-  const untilMs = performance.now() + FILE_LIMITS.stepMs
+  const untilMs = processorMs() + FILE_LIMITS.stepMs
   const row = (at: number) =>
     `<div id="L${at + 1}"><a href="#L${at + 1}">${at + 1}</a><code>${text.html(at, endings === 'mixed', untilMs)}</code></div>`
   const notes = [...warningsOf(lines), ...(endings === 'CRLF' ? ['Lines end with CRLF.'] : [])]

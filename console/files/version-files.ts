@@ -1,7 +1,8 @@
+import type { GatewayCaller } from '../../src/gateway/callers.js'
 import type { Digest } from '../../src/model/content-hash.js'
+import type { PageJobs } from '../page-jobs.js'
+import type { Packing } from '../page-readers.js'
 import { ResultCache } from '../result-cache.js'
-import { ThreadPool } from '../thread-pool.js'
-import type { Packing } from '../worker.js'
 import type { Contents, FileChange } from './changes.js'
 import { FILE_LIMITS } from './limits.js'
 import { type ListedFile, Listing } from './listing.js'
@@ -9,29 +10,20 @@ import { type ListedFile, Listing } from './listing.js'
 /** The archive of a version. Only whoever may read it gets one, anew for each request: the caches check nothing. */
 export interface VersionArchive {
   readonly sha256: Digest
+  readonly sizeBytes: number
   readonly packing: Packing
-  /** Counts no download, and asks no upstream. */
+  /** The work on it takes the turns of this caller in the pool. */
+  readonly caller: GatewayCaller
+  /** Reads all of it. Counts no download, and asks no upstream. */
   read(): AsyncIterable<Uint8Array>
 }
 
-/** The files of versions, and their differences. Threads do the work, and results are cached by content hash. */
-export class VersionFiles implements AsyncDisposable {
+/** The files of versions, and their differences. Workers do the work, and results are cached by content hash. */
+export class VersionFiles {
   readonly #blocks = new ResultCache(FILE_LIMITS.cachedArchiveBytesMax)
   readonly #pages = new ResultCache(FILE_LIMITS.cachedPageBytesMax)
-  readonly #unpackers: ThreadPool
-  readonly #formatters: ThreadPool
 
-  /** @param program the code of `console/worker.ts`, as `console/build.mjs` made it */
-  constructor(program: Buffer) {
-    const { threadsMax, unpackMs, formatMs } = FILE_LIMITS
-    this.#unpackers = new ThreadPool(program, { threadsMax, taskMs: unpackMs })
-    this.#formatters = new ThreadPool(program, { threadsMax, taskMs: formatMs, waitingMax: 16 })
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.#formatters[Symbol.asyncDispose]()
-    await this.#unpackers[Symbol.asyncDispose]()
-  }
+  constructor(private readonly jobs: PageJobs) {}
 
   clear(): void {
     this.#blocks.clear()
@@ -53,7 +45,7 @@ export class VersionFiles implements AsyncDisposable {
   async excerpt(archive: VersionArchive, file: ListedFile, line: number) {
     if (file.sizeBytes > FILE_LIMITS.textBytesMax) return 'large'
     return this.#pages.get(['file', file.sha256, file.path, line], async () =>
-      this.#formatters.run('excerptOf', [file.path, await this.bytes(archive, file), line]),
+      this.jobs.run(archive.caller, 'excerptOf', file.path, await this.bytes(archive, file), line),
     )
   }
 
@@ -61,7 +53,7 @@ export class VersionFiles implements AsyncDisposable {
   changes(from: VersionArchive, to: VersionArchive, cursor: number) {
     return this.#pages.get(['changes', from.sha256, to.sha256, cursor], async () => {
       const [before, after] = [await this.listing(from), await this.listing(to)]
-      const found = await this.#formatters.run('changesOf', [before.data, after.data, cursor])
+      const found = await this.jobs.run(to.caller, 'changesOf', before.data, after.data, cursor)
       return { ...found, diffs: await this.#diffs(from, to, found.files) }
     })
   }
@@ -96,12 +88,12 @@ export class VersionFiles implements AsyncDisposable {
         contents.push({ path, before: await this.bytes(from, old), after: await this.bytes(to, now) })
       }
     }
-    return this.#formatters.run('diffsOf', [contents, line])
+    return this.jobs.run(to.caller, 'diffsOf', contents, line)
   }
 
-  #block(archive: VersionArchive, block: number) {
-    return this.#blocks.get([archive.sha256, block], () =>
-      this.#unpackers.run('unpackBlock', [archive.packing, block], archive.read()),
+  #block({ caller, packing, ...file }: VersionArchive, block: number) {
+    return this.#blocks.get([file.sha256, block], () =>
+      this.jobs.run(caller, 'unpackBlock', file, packing, block),
     )
   }
 }

@@ -1,6 +1,6 @@
-import type { ImageCalls } from '../../src/client/calls/image-calls.js'
 import { CHART_LAYER_TYPE } from '../../src/formats/oci/archive/image-details.js'
 import type { ParsedManifest } from '../../src/formats/oci/archive/image-manifest.js'
+import type { GatewayCaller } from '../../src/gateway/callers.js'
 import { MarketplaceError } from '../../src/model/error.js'
 import type { RepositoryRef } from '../../src/model/image-name.js'
 import { LIMITS } from '../../src/model/limit.js'
@@ -8,7 +8,6 @@ import type { ReadDemand } from '../../src/model/read-demand.js'
 import { FILE_LIMITS } from '../files/limits.js'
 import type { VersionArchive, VersionFiles } from '../files/version-files.js'
 import type { Readmes } from '../readmes.js'
-import { TaskFailed } from '../thread-pool.js'
 
 /** As `helm show readme` finds them, in its order. */
 const README_NAMES = ['readme.md', 'readme.txt', 'readme']
@@ -25,11 +24,12 @@ export type ChartReadme = ({ readonly html: string } | { readonly absence: strin
 
 export async function readChartReadme(
   { files, readmes }: { readonly files: VersionFiles; readonly readmes: Readmes },
-  images: ImageCalls,
+  caller: GatewayCaller,
   ref: RepositoryRef,
   manifest: Pick<ParsedManifest, 'layers'>,
   demand: ReadDemand,
 ): Promise<ChartReadme> {
+  const { images } = caller.client
   const none = { absence: 'This chart has no readme.' }
   const sha256 = manifest.layers.find(({ mediaType }) => mediaType === CHART_LAYER_TYPE)?.digest
   if (sha256 === undefined) return none
@@ -39,6 +39,8 @@ export async function readChartReadme(
     if (sizeBytes > CHART_BYTES_MAX) return { absence: 'This chart is too large to show its readme.' }
     const archive: VersionArchive = {
       sha256,
+      sizeBytes,
+      caller,
       packing: 'tar.gz',
       read: () => images.download(ref, sha256, { demand }),
     }
@@ -54,9 +56,9 @@ export async function readChartReadme(
     if (file.place === undefined) return { absence: 'The readme of this chart is too large to show.', values }
     const read = async () =>
       new TextDecoder().decode((await files.bytes(archive, file)).subarray(0, LIMITS.readmeBytesMax))
-    return { html: await readmes.html({ sha256: file.sha256, repository: undefined, read }), values }
+    return { html: await readmes.html(caller, { sha256: file.sha256, repository: undefined, read }), values }
   } catch (error) {
-    if (!(error instanceof TaskFailed || error instanceof MarketplaceError)) throw error
+    if (!(error instanceof MarketplaceError)) throw error
     return { absence: `The readme cannot be shown: ${error.message}.` }
   }
 }

@@ -1,10 +1,10 @@
 import type { ComponentChildren } from 'preact'
 import type { ImageCalls } from '../../src/client/calls/image-calls.js'
 import { describeEach } from '../../src/client/image-overview.js'
-import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
-import { type ImageConfig, readImageConfig } from '../../src/formats/oci/archive/image-config.js'
 import type { Annotations, Descriptor } from '../../src/formats/oci/archive/image-manifest.js'
-import { manifestContents } from '../../src/formats/oci/archive/stored-manifest.js'
+import { IMAGE_READERS } from '../../src/formats/oci/archive/image-readers.js'
+import type { GatewayCaller } from '../../src/gateway/callers.js'
+import type { GatewayParts } from '../../src/gateway/gateway.js'
 import { formatCount } from '../../src/model/count.js'
 import { undefinedOn } from '../../src/model/error.js'
 import {
@@ -46,12 +46,14 @@ const CONFIG_BYTES_MAX = 256 * 1024
 
 /** Reads a manifest, what it names, and a page of its referrers. It is no pull. @throws VERSION_NOT_FOUND, PURGED */
 export async function readManifest(
-  { images, inventory }: Pick<MarketplaceClient, 'images' | 'inventory'>,
+  gateway: Pick<GatewayParts, 'readContent'>,
+  caller: GatewayCaller,
   ref: RepositoryRef,
   reference: ManifestReference,
   cursor: string | undefined,
   first: ReadDemand,
 ) {
+  const { images, inventory } = caller.client
   const after = cursor ? toImageDigest(cursor, 'cursor') : undefined
   const manifest = await images.describeManifest(ref, reference, first)
   const { digest, index, historyId } = manifest
@@ -66,24 +68,26 @@ export async function readManifest(
     // Nodes of earlier releases lack the method.
     inventory.reports(ref, { digest }, demand).catch(undefinedOn('UNSUPPORTED')),
   ])
-  const parsed = manifestContents(content)
+  const parsed = await gateway.readContent(caller, IMAGE_READERS.manifestContents, content)
   const named = [...parsed.manifests.slice(0, ROWS_SHOWN), ...referrers.entries].map((each) => each.digest)
   const others = await describeEach(images, ref, named, demand)
+  const configBytes =
+    manifest.details.kind === 'image' ? await downloadConfig(images, ref, parsed.config, demand) : undefined
   const config =
-    manifest.details.kind === 'image' ? await readConfig(images, ref, parsed.config, demand) : undefined
+    configBytes && (await gateway.readContent(caller, IMAGE_READERS.readImageConfig, configBytes))
   return { ref, reference, manifest, parsed, referrers, signature, others, demand, reports, config }
 }
 
-async function readConfig(
+async function downloadConfig(
   images: ImageCalls,
   ref: RepositoryRef,
   config: Descriptor | undefined,
   demand: ReadDemand,
-): Promise<ImageConfig | undefined> {
+): Promise<Uint8Array | undefined> {
   if (config === undefined || config.isForeign || config.sizeBytes > CONFIG_BYTES_MAX) return undefined
   const chunks: Uint8Array[] = []
   for await (const chunk of images.download(ref, config.digest, { demand })) chunks.push(chunk)
-  return readImageConfig(Buffer.concat(chunks))
+  return Buffer.concat(chunks)
 }
 
 type ManifestData = Awaited<ReturnType<typeof readManifest>>

@@ -8,7 +8,7 @@ import { browseVersion, type VersionParams } from '../files/browsed-version.js'
 import { changesPage } from '../files/changes-page.js'
 import { filePage, noFile } from '../files/file-pages.js'
 import { FILE_LIMITS } from '../files/limits.js'
-import { busy, TaskFailed } from '../thread-pool.js'
+import { busy, JobFailed } from '../page-jobs.js'
 import type { Asked, PageParts } from './page-parts.js'
 
 const VERSION = '/packages/:namespace/:name/:version'
@@ -62,7 +62,7 @@ export function fileRoutes(app: FastifyInstance, { gateway, files, show }: PageP
     const file = typeof archive === 'string' ? undefined : (await files.listing(archive)).file(path)
     if (typeof archive === 'string' || file === undefined) throw noFile(of, path)
     if (file.place === undefined)
-      throw new TaskFailed(`${quoted(path)} has more than ${formatBytes(FILE_LIMITS.fileBytesMax)}`)
+      throw new JobFailed(`${quoted(path)} has more than ${formatBytes(FILE_LIMITS.fileBytesMax)}`)
     const etag = `"${file.sha256}"`
     const headers = { ...RAW_HEADERS, etag }
     if (hasTag(request.headers['if-none-match'], etag)) return reply.headers(headers).code(304).send()

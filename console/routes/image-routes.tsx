@@ -17,17 +17,17 @@ export function imageRoutes(app: FastifyInstance, parts: PageParts): void {
     ))
   })
   app.get<Asked & { readonly Params: { readonly '*': string } }>('/images/*', (request, reply) =>
-    show(request, reply, async ({ client }) => {
-      const { images } = client
+    show(request, reply, async (caller) => {
+      const { images } = caller.client
       const { ref, reference } = parseImage(request.params['*'])
       const { cursor, untagged, tag = '' } = request.query
       if (reference !== undefined) {
         const data = await readNewest((consistency) =>
-          readManifest(client, ref, reference, cursor, { consistency }),
+          readManifest(parts.gateway, caller, ref, reference, cursor, { consistency }),
         )
         const isChart = data.manifest.details.kind === 'chart' && data.parsed.config !== undefined
         const readme = isChart
-          ? await readChartReadme(parts, images, ref, data.parsed, data.demand)
+          ? await readChartReadme(parts, caller, ref, data.parsed, data.demand)
           : undefined
         return <ManifestPage data={data} readme={readme} />
       }

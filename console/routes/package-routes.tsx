@@ -50,9 +50,9 @@ export function packageRoutes(
     const { archive, page } = ownVersion(caller, data)
     const read = async () =>
       new TextDecoder().decode((await caller.client.get(id, { ...data.demand, readme: true })).readme)
-    if (typeof archive === 'string') return readmes.html({ sha256, repository, read })
+    if (typeof archive === 'string') return readmes.html(caller, { sha256, repository, read })
     const own = { sha256: archive.sha256, page: path(page, request), list: () => files.listing(archive) }
-    return readmes.html({ sha256, repository, read, files: own })
+    return readmes.html(caller, { sha256, repository, read, files: own })
   }
   /** The page of each tab. A part without one has routes of its own. */
   const tabs: { readonly [Part in PackagePart]?: TabPage } = {
