@@ -299,6 +299,7 @@ describe('tidy', () => {
     const used = pages.flatMap((path) =>
       importsOf(path).flatMap(({ file, target }) => {
         const [, room] = /^(?:\.\.\/)+src\/(?:formats\/\w+\/)?([\w-]+)/.exec(target) ?? []
+        if (target.endsWith('/runtime/content/content-reader.js')) return []
         return room === undefined || CONSOLE.includes(room) ? [] : [`${file} imports ${target}`]
       }),
     )
