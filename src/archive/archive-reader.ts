@@ -29,6 +29,8 @@ export const AT_ONCE_BYTES_MAX = 512 * 1024
  */
 export const UNPACKED_RATIO_MAX = 250
 const RATIO_FROM_BYTES = 32 * 1024 * 1024
+/** Most bytes of a tar are only hashed. They count less against the limit of the main thread than bytes that are parsed. */
+const HASHED_BYTE_WEIGHT = 1 / 4
 
 /**
  * Reads the .tar.gz of a package entry by entry, and refuses entries that are not allowed in packages. The digests
@@ -67,6 +69,7 @@ export class ArchiveReader {
   async *entries(): AsyncGenerator<ArchiveEntry, void, undefined> {
     const hashes = new Map<string, string>()
     for await (const entry of readTar(this.#unpacked())) {
+      this.countParsed(entry.path.length)
       const segments = this.#contents.admit(entry)
       if (segments === undefined) continue
       const path = segments.join('/')
@@ -85,6 +88,11 @@ export class ArchiveReader {
       sha512: hex(this.#sha512),
       tarSha256: hex(this.#tarHash) as Digest,
     }
+  }
+
+  /** Call it before parsing the body of an entry. It throws if that is too much for the main thread. */
+  countParsed(bytes: number): void {
+    this.#file?.countUnpacked?.(bytes)
   }
 
   get digests(): ContentDigests | undefined {
@@ -178,7 +186,7 @@ export class ArchiveReader {
   }
 
   #count(chunk: Uint8Array): void {
-    this.#file?.countUnpacked?.(chunk.length)
+    this.#file?.countUnpacked?.(chunk.length * HASHED_BYTE_WEIGHT)
     this.#tarHash.update(chunk)
     this.#tarBytes += chunk.length
     if (this.#tarBytes > RATIO_FROM_BYTES && this.#tarBytes > this.#sizeBytes * UNPACKED_RATIO_MAX) {

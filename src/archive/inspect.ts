@@ -96,6 +96,7 @@ export async function readArchive(
     if (name === undefined || deeper !== undefined) continue
     if (FILES_IN_FACTS.has(name)) beside.add(name)
     if (isManifestName(name)) {
+      reader.countParsed(entry.sizeBytes)
       if (entry.sizeBytes > MANIFEST_BYTES_MAX) tooLarge.set(name, entry.path)
       manifests.set(name, tooLarge.has(name) ? new Uint8Array() : await collect(entry.body, entry.sizeBytes))
     } else if (isReadmeName(name) && entry.sizeBytes <= README_BYTES_MAX) {

@@ -37,7 +37,7 @@ const descriptor = `<plugin><groupId>g</groupId><artifactId>a</artifactId><goalP
 const tarball = fileInMemory(
   tarGzOf([
     ['package/package.json', '{"name":"@acme/web","version":"1.0.0","dependencies":{"a":"^1"}}'],
-    ['package/README.md', `# web${BLANKS}`],
+    ['package/README.md', `# web${BLANKS.repeat(4)}`],
   ]),
 )
 const sha256 = toDigest('a'.repeat(64))

@@ -24,11 +24,13 @@ afterAll(async () => {
   await cluster?.[Symbol.asyncDispose]()
 })
 
-/** The archive unpacks to more than is read in place. */
+/** The manifest is too large to be read in place. */
 async function upload(name: string, version: string): Promise<string> {
   const archive = tarGzOf([
-    ['package/package.json', JSON.stringify({ name: `@acme/${name}`, version })],
-    ['package/blanks', ' '.repeat(IN_PLACE_BYTES_MAX)],
+    [
+      'package/package.json',
+      JSON.stringify({ name: `@acme/${name}`, version }) + ' '.repeat(IN_PLACE_BYTES_MAX),
+    ],
   ])
   const url = `${gateway.publicUrl}/api/v1/packages/acme/${name}/${version}`
   const answer = await fetch(url, { method: 'PUT', headers, body: new Uint8Array(archive) })
