@@ -9,13 +9,17 @@ export class XmlProblem extends Error {
 
 const PROBLEM_LENGTH_MAX = 200
 
-/** Decodes XML as its byte order mark or its declaration says. Default: UTF-8. @throws XmlProblem */
+/**
+ * Decodes XML as its byte order mark or its declaration says. Default: UTF-8. Line ends become LF (XML 1.0 §2.11), because the parser
+ * would copy a whole text for each CR in it.
+ * @throws XmlProblem
+ */
 export function xmlText(bytes: Uint8Array): string {
   const head = Buffer.from(bytes.subarray(0, 200)).toString('latin1')
   const declared = /^\s*<\?xml[^>]*\sencoding\s*=\s*["']([^"']*)/.exec(head)?.[1]
   const encoding = utf16Of(head) ?? declared ?? 'utf-8'
   try {
-    return new TextDecoder(encoding).decode(bytes)
+    return new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, '\n')
   } catch (cause) {
     throw new XmlProblem(`has the unknown encoding ${JSON.stringify(encoding)}`, { cause })
   }

@@ -23,6 +23,13 @@ test('properties that multiply are cut', async () => {
   expect(pom.homepage).toBe('x'.repeat(POM_LIMITS.textLengthMax))
 })
 
+test('references beyond a total stay as they are written', async () => {
+  const developer = `<developer><name>${reference('a').repeat(50)}</name></developer>`
+  const developers = developer.repeat(POM_LIMITS.referencesMax / 50 + 1)
+  const pom = await pomOf(`<properties><a>x</a></properties><developers>${developers}</developers>`)
+  expect(pom.developers.slice(-2)).toEqual(['x'.repeat(50), reference('a').repeat(50)])
+})
+
 test('a list is read up to a number of entries', async () => {
   const pom = await pomOf(
     `<dependencies>${'<dependency/>'.repeat(POM_LIMITS.listEntriesMax + 1)}</dependencies>`,

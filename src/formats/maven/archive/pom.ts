@@ -12,6 +12,8 @@ export const POM_LIMITS = {
   descriptionLengthMax: 2_000,
   /** How often a property may lead to another. */
   propertyDepthMax: 5,
+  /** References to properties that are followed in one POM. Further ones stay as they are written. */
+  referencesMax: 10_000,
   /** Parents that are read in search of a license. */
   parentsMax: 16,
   /** No further parent is read once those before it have this size together. */
@@ -82,9 +84,9 @@ function pomOf(project: XmlElement): Omit<Pom, 'sizeBytes'> {
     artifactId: textAt(project, 'artifactId'),
     version: inherited('version'),
   }
-  const properties = propertiesOf(project, written)
+  const properties = new Properties(propertiesOf(project, written))
   const text = (element: XmlElement | undefined, ...names: string[]) =>
-    expanded(textAt(element, ...names), properties, POM_LIMITS.textLengthMax)
+    properties.expand(textAt(element, ...names), POM_LIMITS.textLengthMax)
   const listed = (list: string, entry: string) =>
     childrenOf(elementAt(project, list), entry).slice(0, POM_LIMITS.listEntriesMax)
   const named = (element: XmlElement | undefined) => ({
@@ -97,7 +99,7 @@ function pomOf(project: XmlElement): Omit<Pom, 'sizeBytes'> {
     written,
     parent: parent && { ...named(parent), version: text(parent, 'version') ?? '' },
     packaging: text(project, 'packaging') ?? 'jar',
-    description: expanded(description, properties, POM_LIMITS.descriptionLengthMax),
+    description: properties.expand(description, POM_LIMITS.descriptionLengthMax),
     homepage: text(project, 'url'),
     repository: text(project, 'scm', 'url'),
     developers: listed('developers', 'developer').flatMap((each) => text(each, 'name') ?? []),
@@ -125,30 +127,34 @@ function propertiesOf(project: XmlElement, written: Pom['written']): ReadonlyMap
   return new Map([...defined, ...own])
 }
 
-/** Replaces properties, and makes one line of a text. */
-function expanded(
-  text: string | undefined,
-  properties: ReadonlyMap<string, string | undefined>,
-  lengthMax: number,
-): string | undefined {
-  if (text === undefined) return undefined
-  let result = ''
-  // No property is empty, so each reference adds to the result, and the work ends with its length.
-  const append = (part: string, open: readonly string[]): void => {
-    let from = 0
-    for (const { 0: whole, 1: name = '', index } of part.matchAll(/\$\{([^${}]+)\}/g)) {
-      result += part.slice(from, index)
-      if (result.length >= lengthMax) return
-      from = index + whole.length
-      const isFollowed = open.length < POM_LIMITS.propertyDepthMax && !open.includes(name)
-      const value = isFollowed ? properties.get(name) : undefined
-      if (value === undefined) result += whole
-      else append(value.slice(0, lengthMax), [...open, name])
+/** The properties of one POM. */
+class Properties {
+  #referencesLeft: number = POM_LIMITS.referencesMax
+
+  constructor(private readonly values: ReadonlyMap<string, string | undefined>) {}
+
+  /** Replaces properties, and makes one line of a text. */
+  expand(text: string | undefined, lengthMax: number): string | undefined {
+    if (text === undefined) return undefined
+    let result = ''
+    const append = (part: string, open: readonly string[]): void => {
+      let from = 0
+      for (const { 0: whole, 1: name = '', index } of part.matchAll(/\$\{([^${}]+)\}/g)) {
+        if (this.#referencesLeft === 0) break
+        this.#referencesLeft--
+        result += part.slice(from, index)
+        if (result.length >= lengthMax) return
+        from = index + whole.length
+        const isFollowed = open.length < POM_LIMITS.propertyDepthMax && !open.includes(name)
+        const value = isFollowed ? this.values.get(name) : undefined
+        if (value === undefined) result += whole
+        else append(value.slice(0, lengthMax), [...open, name])
+      }
+      result += part.slice(from)
     }
-    result += part.slice(from)
+    append(text.replace(/\s+/g, ' ').slice(0, lengthMax), [])
+    return result.slice(0, lengthMax).replace(/\s+/g, ' ').toWellFormed()
   }
-  append(text.replace(/\s+/g, ' ').slice(0, lengthMax), [])
-  return result.slice(0, lengthMax).replace(/\s+/g, ' ').toWellFormed()
 }
 
 /** Returns the license of a POM, or that of its nearest parent with one. @param parentOf returns undefined for a POM that is missing */

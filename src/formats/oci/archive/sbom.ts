@@ -18,14 +18,12 @@ const ENVELOPE_TYPE = /in-toto|dsse|sigstore\.bundle/
 
 /** Returns the layers of a manifest that say they are an SBOM, as oras, cosign and buildx attach them. */
 export function sbomLayers({ layers, artifactType = '', annotations }: ParsedManifest): Descriptor[] {
+  const isSbomBundle = SBOM_WORD.test(annotations['dev.sigstore.bundle.predicateType'] ?? '')
   return layers.filter((layer) => {
     const mediaType = layer.mediaType ?? ''
     if (!ENVELOPE_TYPE.test(mediaType)) return SBOM_WORD.test(mediaType) || SBOM_WORD.test(artifactType)
-    const predicateType =
-      layer.annotations['in-toto.io/predicate-type'] ??
-      layer.annotations.predicateType ??
-      annotations['dev.sigstore.bundle.predicateType']
-    return SBOM_WORD.test(predicateType ?? '')
+    const predicateType = layer.annotations['in-toto.io/predicate-type'] ?? layer.annotations.predicateType
+    return predicateType === undefined ? isSbomBundle : SBOM_WORD.test(predicateType)
   })
 }
 
