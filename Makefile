@@ -1,7 +1,7 @@
 # Everything installs and builds what it needs first. `make help` lists the targets.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help start reference check build native cluster stop demo examples test test-unit test-long fuzz pages verify simulate access-model mutants check-history bench profile clean reset lint kill-test rolling-restart rolling-upgrade rolling-tls grow-and-shrink clients settings issuers python maven go nuget inventory leave images upstream tools image chart kubernetes chaos mirrors pods power-cut monitoring transparency moving backends release first-hour proxies compose
+.PHONY: help start reference check build native cluster stop demo examples test test-unit test-long fuzz fuzz-content pages verify simulate access-model mutants check-history bench profile clean reset lint kill-test rolling-restart rolling-upgrade rolling-tls grow-and-shrink clients settings issuers python maven go nuget inventory leave images upstream tools image chart kubernetes chaos mirrors pods power-cut monitoring transparency moving backends release first-hour proxies compose
 
 SEEDS ?= 100
 SEED_FROM ?= 1
@@ -97,12 +97,16 @@ pages: build ## try every command, flag and program of README.md and docs/ (one:
 reference: node_modules/.package-lock.json ## write docs/reference/ again, after a change of commands, settings, metrics or errors
 	@npx vitest run test/reference --update
 
-fuzz: export FUZZ_SEED := $(or $(SEED),$(if $(QUICK),1,$(shell echo $$RANDOM)))
-fuzz: build ## REQUESTS=100000 odd HTTP requests, schemathesis (needs python3), and odd search texts for MINUTES=10; other ones each time, or those of SEED=n; [QUICK=1]: fewer, of seed 1
+fuzz fuzz-content: export FUZZ_SEED := $(or $(SEED),$(if $(QUICK),1,$(shell echo $$RANDOM)))
+fuzz: build fuzz-content ## fuzz-content, REQUESTS=100000 odd HTTP requests, schemathesis (needs python3), and odd search texts for MINUTES=10; other ones each time, or those of SEED=n; [QUICK=1]: fewer, of seed 1
 	@echo "— seed $$FUZZ_SEED"
-	@FUZZ_REQUESTS=$(or $(REQUESTS),$(if $(QUICK),10000,100000)) npx vitest run test/fuzz
+	@FUZZ_REQUESTS=$(or $(REQUESTS),$(if $(QUICK),10000,100000)) npx vitest run test/fuzz/odd-http.test.ts
 	@node test/fuzz/schemathesis.mjs $(if $(QUICK),20,200)
 	@FUZZ_MINUTES=$(or $(MINUTES),$(if $(QUICK),1,10)) npx vitest run src/search/query-text-fuzz.test.ts
+
+fuzz-content: .build/.stamp ## the work of each reader of content grows in proportion to its input; [READER=readPom]: print the times of one; [SEED=n]; [QUICK=1]: only small inputs, of seed 1
+	@node --single-threaded --min-semi-space-size=128 --max-semi-space-size=128 .build/test/fuzz/content/main.js \
+	  --seed $$FUZZ_SEED $(if $(QUICK),--quick) $(if $(READER),--only '$(READER)')
 
 lint: node_modules/.package-lock.json ## format, style and types of TypeScript and Rust, and the proto's promises
 	@npx biome check .
