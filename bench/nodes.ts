@@ -1,10 +1,11 @@
 import type { ChildProcess } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { credentials } from '@grpc/grpc-js'
 import { toAccountName } from '../src/access/account-name.js'
 import type { MarketplaceClient } from '../src/client/marketplace-client.js'
 import { MarketplaceBuilder } from '../src/compose/marketplace-builder.js'
+import { quietly } from '../src/model/quietly.js'
 import { CLIENT_CHANNEL_OPTIONS } from '../src/rpc/http2-window.js'
 import { createServiceClient, type ServiceClients } from '../src/rpc/services.js'
 import { Ed25519Signer } from '../src/trust/signer.js'
@@ -14,6 +15,8 @@ import { benchSigner } from './registration.js'
 export interface NodeProcess {
   readonly id: string
   readonly client: string
+  /** Set if the node has a gateway in its own process. */
+  readonly gateway: string | undefined
   readonly folder: string
   /** Its data folder. */
   readonly data: string
@@ -45,13 +48,17 @@ export function rootFile(path: string): string {
 export async function makeCluster(
   settings: Readonly<Record<string, string>> = {},
   count = 3,
+  { gateways = false } = {},
 ): Promise<NodeCluster> {
   const module = (await import(rootFile('test/chaos/process-cluster.mjs'))) as {
     ProcessCluster: {
-      make(count: number, options: { settings: Readonly<Record<string, string>> }): Promise<NodeCluster>
+      make(
+        count: number,
+        options: { settings: Readonly<Record<string, string>>; gateways: boolean },
+      ): Promise<NodeCluster>
     }
   }
-  return module.ProcessCluster.make(count, { settings })
+  return module.ProcessCluster.make(count, { settings, gateways })
 }
 
 /** The bare stub of a node: no retries, no signing, no checks. A load client must not be what is measured. */
@@ -82,6 +89,18 @@ export function peakMibOf(pid: number | undefined): number {
 /** The same without mapped files, whose pages the system takes back when it needs them. */
 export function allocatedMib(node: NodeProcess): number {
   return memoryMib(node.child?.pid, 'RssAnon')
+}
+
+/** Resident memory of a process and its children, MiB. Pages that they share count for each. */
+export function residentWithChildrenMib(pid: number | undefined): number {
+  const isInFamily = new RegExp(`^P?Pid:\\s+${pid}$`, 'm')
+  let kib = 0
+  for (const other of readdirSync('/proc').filter(Number)) {
+    // A process can end at any moment.
+    const status = quietly(() => readFileSync(`/proc/${other}/status`, 'utf8')) ?? ''
+    if (isInFamily.test(status)) kib += Number(/^VmRSS:\s+(\d+)/m.exec(status)?.[1] ?? 0)
+  }
+  return kib / 1_024
 }
 
 /** @param field of /proc/PID/status */

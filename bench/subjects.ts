@@ -4,6 +4,7 @@ import { besideEtcd } from './beside-etcd.js'
 import { calls } from './calls.js'
 import { cargo } from './cargo.js'
 import type { Chart } from './chart.js'
+import { costlyContent } from './costly-content.js'
 import { downloadCheck } from './download-check.js'
 import { downloadHistory } from './download-history.js'
 import { emptyNode } from './empty-node.js'
@@ -256,6 +257,13 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
       'One round. For 30 s, 88 connections send a private registry deep, wide and compressed bodies, stalled uploads, made-up tokens and passwords. A reader at the same address asks 100 times a ' +
       'second. Passwords are checked one at a time in a process of their own. Its 128 MiB are not in the growth of the gateway.',
     measure: flood,
+  },
+  'costly-content': {
+    title: 'Beside content that is costly to read',
+    about:
+      'One round. For 30 s, four accounts send one node Go zips with a deep path or a huge `go.mod`, POMs with a loop of parents, and large SBOMs. They also ask for NuGet packages ' +
+      'whose pages at an upstream unpack to 550 MiB. A reader asks 100 times a second. Memory is sampled every 50 ms.',
+    measure: costlyContent,
   },
   resolve: {
     title: 'Resolving dependencies',

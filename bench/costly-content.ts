@@ -1,0 +1,101 @@
+import { type ChildProcess, fork } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { toAccountName } from '../src/access/account-name.js'
+import { toUpstreamName } from '../src/access/upstream/upstream.js'
+import type { MarketplaceClient } from '../src/client/marketplace-client.js'
+import { parsePatternArgument } from '../src/client/typed-upstream.js'
+import { assert, defined } from '../src/model/assert.js'
+import { Ed25519Signer } from '../src/trust/signer.js'
+import { formatToken } from '../src/trust/token-text.js'
+import { type Figure, percentile, ratioFigure, valueFigure } from './figure.js'
+import { load, openLoop } from './load.js'
+import { claim, makeCluster, type NodeProcess, residentWithChildrenMib } from './nodes.js'
+import { NpmClient, npmArchive } from './npm-client.js'
+import { benchSigner } from './registration.js'
+
+const CALLERS = 4
+const READS = { perSecond: 100, forMs: 30_000 }
+const MEMORY_SAMPLE_MS = 50
+
+/** A reader, alone and while publishers and an upstream send small content that is costly to read. */
+export async function costlyContent(): Promise<Figure[]> {
+  const cluster = await makeCluster({}, 1, { gateways: true })
+  try {
+    await cluster.start()
+    return await measure(await cluster.leader())
+  } finally {
+    await cluster.close()
+  }
+}
+
+async function measure(node: NodeProcess): Promise<Figure[]> {
+  const url = `http://${node.gateway}`
+  await using admin = await claim(node)
+  const reader = new NpmClient(`${url}/npm`, await newPublisher(admin, 'reader'))
+  const tokens: string[] = []
+  for (let at = 0; at < CALLERS; at++) tokens.push(await newPublisher(admin, `caller${at}`))
+  await reader.publish('small', '1.0.0', await npmArchive('small', '1.0.0', 100))
+  const read = () => reader.get('/small')
+  await load({ inFlight: 1, forMs: 3_000 }, read)
+  const usualMs = percentile(await openLoop(READS, read), 99)
+
+  const beforeMib = residentWithChildrenMib(node.child?.pid)
+  const callers = fork(new URL('./costly-content-main.js', import.meta.url), [url, ...tokens])
+  // A process of its own takes the samples, so that they do not delay the reader.
+  const sampler = fork(
+    new URL('./peak-memory-main.js', import.meta.url),
+    [node.child?.pid, MEMORY_SAMPLE_MS].map(String),
+  )
+  try {
+    await admin.access.change(benchSigner, {
+      action: 'setUpstream',
+      upstream: toUpstreamName('costly'),
+      protocol: 'nuget',
+      url: await ask<string>(callers, 'upstream'),
+      packages: [parsePatternArgument('nuget:*', 'packages')],
+      mayBePrivate: true,
+    })
+    callers.send('start')
+    const besideMs = percentile(await openLoop(READS, read), 99)
+    const answers = await ask<Record<string, number>>(callers, 'stop')
+    const peakMib = await ask<number>(sampler, 'peak')
+    return [
+      ratioFigure(
+        'p99 of a reader',
+        'ms',
+        [besideMs],
+        { name: 'alone', values: [usualMs] },
+        { kind: 'ratio at most', of: 3 },
+      ),
+      valueFigure('growth of the node and its workers, at its peak', peakMib - beforeMib, 'MiB', 300),
+      valueFigure('their memory before', beforeMib, 'MiB'),
+      ...Object.entries(answers).map(([name, count]) => valueFigure(name, count, 'times')),
+    ]
+  } finally {
+    callers.kill()
+    sampler.kill()
+  }
+}
+
+async function ask<Answer>(child: ChildProcess, question: string): Promise<Answer> {
+  assert(child.connected, 'a process of the bench has ended')
+  child.send(question)
+  const [answer] = await Promise.race([once(child, 'message'), once(child, 'disconnect')])
+  return defined(answer, `the answer to ${question}`)
+}
+
+/** @returns the token of a new account */
+async function newPublisher({ access }: MarketplaceClient, name: string): Promise<string> {
+  const seed = randomBytes(32)
+  await access.change(benchSigner, {
+    action: 'createServiceToken',
+    name: toAccountName(name),
+    publicKey: Ed25519Signer.fromSeed(seed).publicKey,
+    role: 'publisher',
+    scope: {},
+    label: 'bench',
+    untilMs: Date.now() + 3_600_000,
+  })
+  return formatToken(seed)
+}

@@ -1,0 +1,10 @@
+// Samples the memory of a process and its children, and answers each message with the peak in MiB: node peak-memory-main.js PID INTERVAL_MS
+import { residentWithChildrenMib } from './nodes.js'
+
+const [pid, intervalMs] = process.argv.slice(2).map(Number)
+let peakMib = 0
+setInterval(() => {
+  peakMib = Math.max(peakMib, residentWithChildrenMib(pid))
+}, intervalMs)
+process.on('message', () => process.send?.(peakMib))
+process.once('disconnect', () => process.exit())
