@@ -37,12 +37,16 @@ async function checkGrowth(row: ReaderRow, sizeBytes: number): Promise<Growth> {
   return growth
 }
 
-async function check(row: ReaderRow): Promise<void> {
-  const { sizeBytes, isProportional } = await checkGrowth(row, IN_PLACE_FILL_BYTES)
-  if (!isProportional) return
+async function checkInPlace(row: ReaderRow, sizeBytes: number): Promise<void> {
   const ms = await measureInPlaceMs(row, seed, sizeBytes, Math.min(worstInPlace.ms, COST_LIMITS.inPlaceMsMax))
   if (ms > worstInPlace.ms) worstInPlace = { ms, title: row.title }
   if (ms > COST_LIMITS.inPlaceMsMax) fail(row, `it takes ${ms.toFixed(0)} ms in place`)
+}
+
+async function check(row: ReaderRow): Promise<void> {
+  const { sizeBytes, isProportional } = await checkGrowth(row, IN_PLACE_FILL_BYTES)
+  if (!isProportional) return
+  if (row.format !== 'web UI') await checkInPlace(row, sizeBytes)
   if (!values.quick && sizeBytes === IN_PLACE_FILL_BYTES) await checkGrowth(row, 10 * sizeBytes)
 }
 

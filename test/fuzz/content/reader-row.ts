@@ -4,8 +4,8 @@ import type { Filler, Generators } from './filler.js'
 
 /** One reader with one generator. */
 export interface ReaderRow {
-  /** With `all`, the content belongs to no single format. */
-  readonly format: FormatId | 'oci' | 'all'
+  /** The readers of the web UI serve all formats, and never run in place. */
+  readonly format: FormatId | 'oci' | 'web UI'
   readonly reader: ContentReader
   readonly title: string
   /** Returns the arguments of the reader. @throws the refusal of an earlier reader, if they are its result */

@@ -1,3 +1,4 @@
+import { READERS as PAGE_READERS } from '../../../console/page-readers.js'
 import { FILE_READERS } from '../../../src/archive/file-formats.js'
 import { PACKAGE_READERS } from '../../../src/archive/package-readers.js'
 import { fileInMemory } from '../../../src/archive/stored-file.js'
@@ -8,14 +9,24 @@ import { BODY_READERS } from '../../../src/gateway/body-readers.js'
 import { BODIES } from '../../../src/gateway/edge/route-table.js'
 import { parsePackageId } from '../../../src/model/package-id.js'
 import { blobOf, imageOf } from '../../integration/image-fixture.js'
-import type { Generators } from './filler.js'
+import { zipOf } from '../../integration/wheel-fixture.js'
+import { type Generators, within } from './filler.js'
+import { TAR_FILES, ZIP_FILES } from './generators/archive.js'
 import { MODULE, MODULE_ZIPS } from './generators/go.js'
 import { PLUGIN_JARS, POMS } from './generators/maven.js'
 import { NUPKGS } from './generators/nuget.js'
 import { CATALOG_PAGES, CONFIGS, MANIFESTS, REFERRER_PAGES, TAG_PAGES } from './generators/oci.js'
-import { CRATE_DESCRIPTIONS, CRATES, GGEN_ARCHIVES, NPM_ARCHIVES, NPM_BODIES } from './generators/packages.js'
+import {
+  archiveOf,
+  CRATE_DESCRIPTIONS,
+  CRATES,
+  GGEN_ARCHIVES,
+  NPM_ARCHIVES,
+  NPM_BODIES,
+} from './generators/packages.js'
 import { DISTRIBUTIONS } from './generators/pypi.js'
 import { SBOMS } from './generators/sbom.js'
+import { READMES, SOURCES } from './generators/web-ui.js'
 import { type ReaderRow, rows } from './reader-row.js'
 
 const IDS = {
@@ -30,6 +41,11 @@ const { sha256: ANY_HASH } = blobOf('')
 const IMAGE = parseManifest(imageOf([]).bytes)
 const CONFIG_SAMPLE = { part: 'config', digest: ANY_HASH, lengthBytes: 0 } as const
 
+const TARS = within('a tar', TAR_FILES, (files) => fileInMemory(archiveOf(files)))
+const SDISTS = within('an sdist', TAR_FILES, (files) => fileInMemory(archiveOf(files)))
+const ZIPS = within('a zip', ZIP_FILES, (files) => fileInMemory(zipOf(Object.entries(files))))
+
+const isText = (result: unknown) => typeof result === 'object'
 const asBytes = (text: string): [Buffer] => [Buffer.from(text)]
 const asPage = (text: string): [Buffer, valuesMax: number] => [Buffer.from(text), 500_000]
 
@@ -94,4 +110,25 @@ export const READER_TABLE: readonly ReaderRow[] = [
   rows('oci', IMAGE_READERS.readCatalogPage, CATALOG_PAGES, asPage),
   rows('oci', IMAGE_READERS.readReferrerPage, REFERRER_PAGES, asPage),
   rows('oci', SBOM_READERS.readSbom, SBOMS, (sbom) => [Buffer.from(sbom), SBOM_LIMITS]),
+
+  rows('web UI', PAGE_READERS.formatReadme, READMES, (text) => [text, 'https://github.com/acme/web']),
+  rows('web UI', PAGE_READERS.unpackBlock, TARS, (file) => [file, 'tar.gz' as const, 0]),
+  rows('web UI', PAGE_READERS.unpackBlock, SDISTS, (file) => [file, 'sdist' as const, 0]),
+  rows('web UI', PAGE_READERS.unpackBlock, ZIPS, (file) => [file, 'zip' as const, 0]),
+  rows('web UI', PAGE_READERS.changesOf, ZIPS, async (file) => {
+    const before = await PAGE_READERS.unpackBlock.read(fileInMemory(archiveOf({ a: '' })), 'tar.gz', 0)
+    const after = await PAGE_READERS.unpackBlock.read(file, 'zip', 0)
+    return [before.listing, after.listing, 0]
+  }),
+  rows('web UI', PAGE_READERS.excerptOf, SOURCES, (text) => ['a.js', Buffer.from(text), 1], isText),
+  rows(
+    'web UI',
+    PAGE_READERS.diffsOf,
+    SOURCES,
+    (text) => {
+      const after = Buffer.from(`first\n${text.replaceAll('a =', 'a  =')}last`)
+      return [[{ path: 'a.js', before: Buffer.from(text), after }]]
+    },
+    ([diff]) => isText(diff),
+  ),
 ].flat()

@@ -7,7 +7,7 @@ import { jsonDocuments } from './syntax.js'
 export const NPM_RELEASE = { name: 'web', version: '1.0.0' }
 const TOML_RELEASE = 'name = "web"\nversion = "1.0.0"\nlicense = "MIT"\n'
 
-function archiveOf(files: Files): Buffer {
+export function archiveOf(files: Files): Buffer {
   return tarGzOf(Object.entries(files).map(([path, content]) => [`web-1.0.0/${path}`, content]))
 }
 
