@@ -42,7 +42,7 @@ const BY_SPELLING = {
     'src/state/policy/quota.ts',
   ],
   'they are only about names of npm or of images, which cannot be linked': [
-    'src/cli/access/upstream-routing.ts',
+    'src/cli/upstream/upstream-routing.ts',
     'src/formats/npm/gateway/access-routes.ts',
     'src/formats/npm/gateway/team-routes.ts',
   ],

@@ -31,7 +31,7 @@ const ROWS: Record<string, { code: readonly string[]; types?: readonly string[] 
   wire: { code: ['model'], types: ['rpc'] },
   webhooks: { code: ['access', 'model', 'runtime'], types: ['state', 'node'] },
   upstream: {
-    code: ['access', 'model', 'archive', 'runtime/content/content-reader'],
+    code: ['access', 'model', 'archive', 'runtime/content/content-reader', 'runtime/content/expansion'],
     types: ['runtime'],
   },
   oidc: { code: ['model'], types: ['runtime'] },
@@ -75,7 +75,9 @@ const ROWS: Record<string, { code: readonly string[]; types?: readonly string[] 
     ],
     types: ['registry', 'rpc'],
   },
-  workers: { code: ['archive', 'plugin', 'runtime', 'upstream', 'gateway/body-readers'] },
+  workers: {
+    code: ['archive', 'plugin', 'runtime', 'upstream', 'gateway/body-readers', 'gateway/index-readers'],
+  },
   config: { code: ['model', 'trust/transparency/cosignature'] },
   client: {
     code: [
@@ -414,7 +416,10 @@ describe('tidy', () => {
     const all = [...imports, ...sourceFiles(join(root, 'console')).flatMap(importsOf)]
     const wrong = all.filter(({ file, target }) => {
       const id = later.find((each) => target.includes(`formats/${each}/`))
-      return id !== undefined && !/(file-formats|upstream-adapters|cli\/commands)\.ts$/.test(file)
+      return (
+        id !== undefined &&
+        !/(file-formats|upstream-adapters|upstream-readers|index-readers|cli\/commands)\.ts$/.test(file)
+      )
     })
     expect(wrong).toEqual([])
   })

@@ -1,14 +1,14 @@
 import type { ShownUpstreamRule } from '../../src/client/calls/upstream-calls.js'
-import { demandText } from '../../src/client/upstream-text.js'
+import { demandText, FIRST_SIGHT } from '../../src/client/upstream-text.js'
 import { assertNever } from '../../src/model/assert.js'
 import type { UpstreamVersion } from '../../src/model/upstream-description.js'
-import { QUARANTINED } from '../../src/model/upstream-package.js'
+import { EVICTED, QUARANTINED } from '../../src/model/upstream-package.js'
 import { Link } from '../parts.js'
 import { useSite } from '../site.js'
 
 /** Says why new projects do not get a version. */
 export function HoldWords({
-  of: { hold, heldBy, freeAtMs, publishedAtMs },
+  of: { hold, heldBy, freeAtMs, publishedAtMs, isDatedByFirstSight },
   rules,
 }: {
   readonly of: UpstreamVersion
@@ -28,6 +28,7 @@ export function HoldWords({
     case 'yanked':
       return <>Yanked. Only lock files get it.</>
     case 'rule': {
+      if (heldBy === EVICTED) return <>Evicted from the cache, and its upstream does not answer.</>
       const { demand, comment } = rules.find(({ name }) => name === heldBy) ?? {}
       // Rounded up to a minute.
       const free = freeAtMs && new Date(freeAtMs + 59_999).toISOString()
@@ -42,6 +43,7 @@ export function HoldWords({
             <>
               {' '}
               It is free on <time dateTime={free}>{free.slice(0, 16).replace('T', ' at ')} UTC</time>.
+              {isDatedByFirstSight && ` ${FIRST_SIGHT}.`}
             </>
           )}
           {demand?.kind === 'minimumAge' &&

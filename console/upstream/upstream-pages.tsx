@@ -1,5 +1,6 @@
 import type { VNode } from 'preact'
 import type { ShownAdvisory } from '../../src/client/calls/advisory-calls.js'
+import { originText } from '../../src/client/upstream-text.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import { HttpError, notFound } from '../../src/gateway/gateway-error.js'
 import { hasReason } from '../../src/model/error.js'
@@ -181,7 +182,7 @@ function VersionTable({
   const lowest = all.findLast(({ sha256 }) => sha256)
   return (
     <Table
-      columns={['Version', 'Published', 'Cached', 'Review', 'Notes']}
+      columns={['Version', 'From', 'Published', 'Cached', 'Review', 'Notes']}
       empty={empty}
       rows={versions.map((each) => {
         const flags = [...each.tags.slice(0, 10), ...(each.isDeprecated ? ['deprecated'] : [])]
@@ -189,6 +190,7 @@ function VersionTable({
           <Link to={nativePage(of, each.version)} class="version">
             {each.version}
           </Link>,
+          originText(each),
           each.publishedAtMs && <Age atMs={each.publishedAtMs} />,
           each.sizeBytes && <span class="size">{formatBytes(each.sizeBytes)}</span>,
           each.sha256 && each !== lowest && <Link to={nativePage(of, each.version, 'changes')}>Changes</Link>,

@@ -6,8 +6,8 @@ import type { JsonFields } from './json-fields.js'
 export type MoveChange =
   /** In the manifests of all crates, the address means this registry, or no longer does. */
   | { readonly action: 'addIndexAlias' | 'removeIndexAlias'; readonly url: IndexAlias }
-  /** npm and cargo get the upstream's package of this name instead of the one here, while the name is not reserved. */
-  | { readonly action: 'unhidePackage'; readonly ref: PackageRef }
+  /** Installers get the upstream's package of this name, until it is reserved again. With `merge`, they get the versions here too. */
+  | { readonly action: 'unhidePackage'; readonly ref: PackageRef; readonly merge?: true | undefined }
 
 export const MOVE_ACTIONS = [
   'addIndexAlias',
@@ -20,12 +20,15 @@ export function isMoveChange(change: { readonly action: string }): change is Mov
 }
 
 export function moveChangeArguments(change: MoveChange): Readonly<Record<string, string>> {
-  return change.action === 'unhidePackage' ? { package: packageKey(change.ref) } : { url: change.url }
+  if (change.action !== 'unhidePackage') return { url: change.url }
+  return { package: packageKey(change.ref), ...(change.merge && { merge: 'versions' }) }
 }
 
 /** @throws INVALID_ARGUMENT, INVALID_NAME */
 export function readMoveChange(action: MoveChange['action'], fields: JsonFields): MoveChange {
-  return action === 'unhidePackage'
-    ? { action, ref: parsePackageRef(fields.text('package'), 'arguments.package', fields.namespaceRule) }
-    : { action, url: toIndexAlias(fields.text('url'), 'arguments.url') }
+  if (action !== 'unhidePackage') return { action, url: toIndexAlias(fields.text('url'), 'arguments.url') }
+  const ref = parsePackageRef(fields.text('package'), 'arguments.package', fields.namespaceRule)
+  const merge =
+    fields.optionalText('merge') !== undefined && fields.oneOf('merge', ['versions']) === 'versions'
+  return { action, ref, ...(merge && { merge }) }
 }

@@ -46,6 +46,7 @@ export function packageMethods(
             roleOwners: [...(part.roleOwners ?? [])],
             indexAliases: [...(part.indexAliases ?? [])],
             isUnhidden: part.isUnhidden === true,
+            isMerged: part.isMerged === true,
             restricted: part.restricted === true,
             takenDownCrates: (part.takenDownCrates ?? []).map(takenDownCrateToMessage),
             versions: part.versions.map(describedVersionToMessage),

@@ -44,7 +44,7 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, ListedCom
     },
     upstream: {
       summary: 'Proxy and cache packages of upstream registries',
-      load: async () => (await import('./access/upstream-command.js')).upstreamCommand,
+      load: async () => (await import('./upstream/upstream-command.js')).upstreamCommand,
     },
   },
   'Manage people:': {

@@ -68,3 +68,16 @@ export function wholenessText({ isWhole, platforms = [] }: UpstreamVersion): str
 export function pinsOf({ pins, pinnedLocks }: ShownUpstreamCache): string[] {
   return [...pins, ...pinnedLocks.map(({ lock }) => `${LOCK_PIN_PREFIX}${lock}`)]
 }
+
+export const FIRST_SIGHT = 'Its age counts from when the upstream or this registry first saw it'
+
+/** Says where a version comes from; undefined if the node does not tell. */
+export function originText({
+  origin,
+  upstream,
+}: Pick<UpstreamVersion, 'origin' | 'upstream'>): string | undefined {
+  if (origin === 'hosted')
+    return upstream === undefined ? 'this registry' : `this registry, in place of ${upstream}`
+  if (origin === 'cache') return upstream === undefined ? 'the cache' : `the cache of ${upstream}`
+  return upstream
+}

@@ -3,10 +3,14 @@ import { promisify } from 'node:util'
 import { gunzip, gunzipSync, gzip, gzipSync } from 'node:zlib'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { unshared } from '../model/codec.js'
+import { countExpanded } from '../runtime/content/expansion.js'
 import type { Found } from './cache/package-cache.js'
 
 /** Up to this size, zlib is done sooner than another thread has taken the work and given it back. */
 const AT_ONCE = { textBytesMax: 16 * 1024, compressedBytesMax: 4 * 1024 } as const
+
+/** Compressing a byte costs less than parsing one. */
+const RENDERED_PER_READ_BYTE = 8
 
 async function compress(text: string): Promise<Uint8Array> {
   const compressed = text.length <= AT_ONCE.textBytesMax ? gzipSync(text) : await promisify(gzip)(text)
@@ -27,8 +31,17 @@ export interface Document {
 }
 
 export async function makeDocument(type: string, text: string): Promise<Document> {
+  return documentWith(type, text, await compress(text))
+}
+
+/** As {@link makeDocument}, for a reader of content. If the text is large, that runs in a worker anyway. */
+export function renderedDocument(type: string, text: string): Document {
+  countExpanded(Math.ceil(text.length / RENDERED_PER_READ_BYTE))
+  return documentWith(type, text, unshared(gzipSync(text)))
+}
+
+function documentWith(type: string, text: string, compressed: Uint8Array): Document {
   const etag = `"${hash('sha256', text, 'base64url').slice(0, 27)}"`
-  const compressed = await compress(text)
   return { type, etag, compressed, sizeBytes: compressed.length }
 }
 

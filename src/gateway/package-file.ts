@@ -104,6 +104,8 @@ export interface Archive {
   readonly restricted?: true | undefined
   /** What people who install it should know. */
   readonly notice?: string | undefined
+  /** When an upstream published it, if that says so. */
+  readonly publishedAtMs?: number | undefined
   /** Lets the registry fetch an evicted archive again. @returns its bytes, if they are not stored yet */
   readonly refetch?: () => Promise<Uint8Array | undefined>
 }
@@ -116,7 +118,9 @@ export async function sendArchive(
   reply: FastifyReply,
   { type, name, mayChange = false, modifiedAtMs }: SentAs = { type: 'application/octet-stream' },
 ): Promise<FastifyReply> {
+  const modified = modifiedAtMs === undefined ? undefined : new Date(modifiedAtMs).toUTCString()
   if (isPendingArchive(found) && canSendPending(found, reply)) {
+    if (modified !== undefined) reply.header('last-modified', modified)
     // Its hash is known only at the end.
     const report = () =>
       found.whole().then(
@@ -130,7 +134,6 @@ export async function sendArchive(
   const { sha256, sizeBytes, notice } = archive
   const { headers, method } = reply.request
   const etag = `"${sha256}"`
-  const modified = modifiedAtMs === undefined ? undefined : new Date(modifiedAtMs).toUTCString()
   // A part is useful only together with parts of the same file.
   const isSame = [undefined, etag, modified].includes(headers['if-range'] as string | undefined)
   const range = method === 'GET' && isSame ? rangeIn(headers.range, sizeBytes) : undefined

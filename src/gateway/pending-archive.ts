@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream'
-import type { FastifyReply } from 'fastify'
+import type { FastifyReply, FastifyRequest } from 'fastify'
 import { MarketplaceError } from '../model/error.js'
 import { startingWith } from '../runtime/streams.js'
 import type { Archive } from './package-file.js'
@@ -9,10 +9,19 @@ export interface PendingArchive {
   /** Undefined if the upstream does not say. */
   readonly sizeBytes: number | undefined
   readonly notice?: undefined
+  readonly publishedAtMs?: number | undefined
   /** Streams it from its start. It throws before the last bytes if the file is wrong or refused. */
   download(): AsyncGenerator<Uint8Array, void, undefined>
   /** Waits until the node has all of it. */
   whole(): Promise<Archive>
+}
+
+/** A little more than a node waits for a file that its upstream builds on demand. */
+const BUILD_SILENCE_MS = 200_000
+
+/** Keeps the connection of a request open for that long. */
+export function allowTimeForBuild({ raw }: FastifyRequest): void {
+  raw.socket.setTimeout?.(BUILD_SILENCE_MS)
 }
 
 export function isPendingArchive(archive: Archive | PendingArchive): archive is PendingArchive {

@@ -15,6 +15,7 @@ import type { OldAddressUse } from './old-address.js'
 import { decodeOwnerScope, encodeOwnerScope } from './owner-scope.js'
 import { decodeAddedFile, encodeAddedFile } from './release-file.js'
 import { decodeUpstreamTag, encodeUpstreamTag } from './upstream-image.js'
+import type { ChecksumMismatch } from './upstream-package.js'
 import {
   type CacheKey,
   decodePauses,
@@ -182,6 +183,14 @@ const TAIL_FIELDS: readonly TailField[] = [
     write: (out, all: readonly OldAddressUse[]) =>
       out.list(all, ({ path, keyId }) => out.text(path).hex(keyId, 8)),
     read: (input) => input.list(() => ({ path: input.text(), keyId: input.hex(8) })),
+  },
+  {
+    tag: 18,
+    types: ['upstream'],
+    name: 'mismatch' satisfies keyof UpstreamCommand,
+    sinceClusterVersion: 6,
+    write: (out, mismatch: ChecksumMismatch) => encodeVersionId(out, mismatch).hex(mismatch.sha256, 32),
+    read: (input) => ({ ...decodeVersionId(input), sha256: input.hex(32) }),
   },
 ]
 

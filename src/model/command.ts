@@ -13,6 +13,7 @@ import type { UpstreamTag } from './upstream-image.js'
 import type {
   CachedVersion,
   CacheKey,
+  ChecksumMismatch,
   EvictionPause,
   Quarantine,
   UpstreamProtocol,
@@ -289,6 +290,8 @@ export interface UpstreamCommand {
   readonly fallback?: Digest | undefined
   /** A package that its upstream has quarantined, or has released again. */
   readonly quarantine?: Quarantine | undefined
+  /** A file that was refused for its checksum. */
+  readonly mismatch?: ChecksumMismatch | undefined
 }
 
 /**

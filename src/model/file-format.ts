@@ -51,14 +51,7 @@ export interface FileFormatRules<
   By extends Identification = Identification,
 > extends Pick<
     PackageManagerFormat<Ecosystem>,
-    | 'noun'
-    | 'canonicalName'
-    | 'upstreamNames'
-    | 'namesInRequest'
-    | 'nesting'
-    | 'triesAllUpstreams'
-    | 'authorization'
-    | 'versionsIn'
+    'noun' | 'canonicalName' | 'upstreamNames' | 'namesInRequest' | 'nesting' | 'authorization' | 'versionsIn'
   > {
   /** Stands before each stored name, with a colon: `pypi:requests`. */
   readonly id: string
@@ -113,5 +106,6 @@ export function defineFileFormat<By extends Identification, const Ecosystem exte
     ownedBy: 'name',
     hasScopes: false,
     hasTags: false,
+    listsYanked: true,
   }
 }

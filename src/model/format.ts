@@ -54,6 +54,8 @@ export interface PackageManagerFormat<OsvEcosystem extends string = Ecosystem> e
   /** Whether its tools know namespaces, as `@acme`. */
   readonly hasScopes: boolean
   readonly hasTags: boolean
+  /** Whether its tools install a yanked version only from a list that names it. */
+  readonly listsYanked: boolean
   /** The names that its registries can have. They become parts of URLs, so they must not lead anywhere else. */
   readonly upstreamNames: RegExp
   /** Returns all names that an upstream learns from a request for a document or a file, that of its package first. Default: only the name itself. */
@@ -65,8 +67,6 @@ export interface PackageManagerFormat<OsvEcosystem extends string = Ecosystem> e
     /** Whether tools send this request to find out if a name exists. @param file undefined for a document */
     isProbe(file: string | undefined): boolean
   }
-  /** Whether all upstreams with equally long patterns for a name are asked in order, without being in a group. */
-  readonly triesAllUpstreams?: true
   /** Returns the `Authorization` header with which its tools send a token. */
   authorization(token: string): string
   /** Lists the versions in the document that its registries have for a package. */
@@ -77,6 +77,16 @@ export interface PackageManagerFormat<OsvEcosystem extends string = Ecosystem> e
     versionOf(nativeName: string, file: string): string | undefined
     /** Returns the file that another one was copied out of; undefined for a file of its own. */
     containerOf(file: string): string | undefined
+    /**
+     * Set if tools take each file from the first repository that has it, so that all upstreams with equally long patterns are asked.
+     * @returns the file that two of them must have in common for both to supply the version of this one
+     */
+    manifestOf?(nativeName: string, file: string): string
+    /**
+     * Set if registries may not say when they got a version. A file is then at least as old as the cached copy of the small one that this
+     * returns. Undefined for a file of no version.
+     */
+    datingFileOf?(file: string): string | undefined
     /** Whether a file has no code, and tools need it also for versions that they do not install. Only a takedown holds it back. */
     isExemptFromRules?(file: string): boolean
   }

@@ -84,6 +84,8 @@ export interface PackageHead extends PackageOwners {
   readonly indexAliases?: readonly string[] | undefined
   /** Set if npm and cargo get the package of an upstream under this name. */
   readonly isUnhidden?: true | undefined
+  /** Set if installers get the versions of an upstream beside these. */
+  readonly isMerged?: true | undefined
   /** Set if the package is in a restricted scope. Then no cache may give it to another caller. */
   readonly restricted?: true | undefined
   /** In ascending order. Absent: none. */

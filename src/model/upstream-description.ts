@@ -12,10 +12,19 @@ import { compareVersionParts, SEMVER, splitVersion, type Version } from './versi
 /** Why new projects do not get a version. Lock files still get one that is `withdrawn` or `yanked`. */
 export type Hold = 'takedown' | 'malware' | 'rule' | 'withdrawn' | 'yanked'
 
+/** Where a version comes from. `cache`: no upstream is known to offer these bytes now. */
+export type VersionOrigin = 'hosted' | 'upstream' | 'cache'
+
 /** A version of an upstream's package, as people see it. */
 export interface UpstreamVersion {
   readonly version: string
+  /** Absent for a tag, and from nodes of earlier releases. */
+  readonly origin?: VersionOrigin | undefined
+  /** The upstream that offers it, or that it was cached from. Of a hosted version: the one whose version it hides. */
+  readonly upstream?: string | undefined
   readonly publishedAtMs?: number | undefined
+  /** Whether that is when the upstream or this registry first saw it. */
+  readonly isDatedByFirstSight?: boolean | undefined
   /** Of its archive. Absent: not cached. */
   readonly sizeBytes?: number | undefined
   /** Of its archive. Absent unless it is cached, and may be downloaded. */
@@ -23,7 +32,7 @@ export interface UpstreamVersion {
   readonly tags: readonly string[]
   readonly isDeprecated: boolean
   readonly hold?: Hold | undefined
-  /** Name of the rule, or id of the malware advisory. */
+  /** Name of the rule, `EVICTED`, or id of the malware advisory. */
   readonly heldBy?: string | undefined
   /** When it is old enough for all rules. Absent: waiting does not help. */
   readonly freeAtMs?: number | undefined

@@ -50,6 +50,16 @@ export function containerOf({ protocol, name, version }: UpstreamVersionId): Ups
   return container === undefined ? undefined : { protocol, name, version: container }
 }
 
+/** Whether the age of a version may count from when this registry first saw it. */
+export function datesByFirstSight(protocol: UpstreamProtocol): boolean {
+  return protocol !== 'oci' && FORMATS[protocol].files?.datingFileOf !== undefined
+}
+
+/** Returns the file whose cached copy dates another one, if its format has one. */
+export function datingFileOf({ protocol, version }: UpstreamVersionId): string | undefined {
+  return FORMATS[protocol].files?.datingFileOf?.(version)
+}
+
 /** A version of another registry whose archive is cached here. */
 export interface CachedVersion<Protocol extends UpstreamProtocol = PackageManager>
   extends UpstreamVersionId<Protocol> {
@@ -140,6 +150,8 @@ export interface SharedName {
   readonly isReserved: boolean
   /** Whether versions of the upstream's package are cached here, because somebody has installed them. */
   readonly isCached: boolean
+  /** Whether installers get the versions of this registry and those of the upstream. */
+  readonly isMerged?: boolean
 }
 
 /** Some cached versions, and the size of their archives. */
@@ -171,3 +183,14 @@ export const EVICTED = '(evicted)'
 
 /** Stands for the malware advisory that blocks a package which its upstream has quarantined. */
 export const QUARANTINED = 'QUARANTINED'
+
+/** Stands for the rule that hides a version of an upstream, because this registry has its own. */
+export const SHADOWED = '(own version)'
+
+/** The first cluster version with own versions beside public ones, and with records of wrong checksums. */
+export const LISTINGS_CLUSTER_VERSION = 6
+
+/** A file that does not have the checksum that its upstream names, and the hash that it has. */
+export interface ChecksumMismatch extends CacheKey {
+  readonly sha256: Digest
+}

@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { SimClock } from '../../test/sim/sim-clock.js'
 import type { BlobInfo } from '../blob/blob-store.js'
+import { UpstreamKeys } from '../formats/npm/registry/upstream-keys.js'
 import { type Digest, sha256Hash } from '../model/content-hash.js'
 import { silentLogger } from '../runtime/logger.js'
 import { IdentityTokens } from './access/identity-tokens.js'
@@ -8,7 +9,6 @@ import { SignIns } from './access/sign-in.js'
 import type { CallOptions, RegistryContext } from './context.js'
 import { describeBlob, verifyIntegrity } from './publish/content.js'
 import { readAttestations } from './upstream/upstream-attestations.js'
-import { UpstreamKeys } from './upstream/upstream-keys.js'
 
 const DIGESTS = Array.from({ length: 250 }, (_, at) => at.toString(16).padStart(64, '0') as Digest)
 const UPSTREAM = { upstream: 'npm', protocol: 'npm', url: 'http://upstream.invalid', packages: ['*'] }

@@ -17,6 +17,7 @@ import {
 import type { Version } from '../model/version.js'
 import { KeyBuilder } from './key-builder.js'
 import type { KeyRange } from './key-value-store.js'
+import { UPSTREAM } from './upstream/key-kinds.js'
 
 /** Version of all keys and values of the stored state. It is read first when a state is opened. */
 export const STATE_FORMAT_VERSION = 1
@@ -103,28 +104,6 @@ const LOCAL = { markersFrom: 1, marker: 2, pieces: 3, piece: 4, place: 5 } as co
 /** Second byte of the keys in the webhook table; never reused. */
 const WEBHOOK = { list: 1, webhook: 2, progress: 3 } as const
 
-/** Second byte of the keys in the upstream table; never reused. */
-export const UPSTREAM = {
-  settings: 1,
-  version: 2,
-  npmKeys: 3,
-  indexAliases: 4,
-  unhidden: 5,
-  cache: 6,
-  usesSince: 7,
-  pauses: 8,
-  files: 9,
-  imageTag: 10,
-  imageNames: 11,
-  routing: 12,
-  locks: 13,
-  lock: 14,
-  pinCount: 15,
-  quarantine: 16,
-  oldAddresses: 17,
-  oldAddressUses: 18,
-  oldAddressPolicies: 19,
-} as const
 /** Second byte of the keys in the advisory table; never reused. */
 const ADVISORY = { package: 1, id: 2, import: 3, source: 4, text: 5, alias: 6, index: 7, news: 8 } as const
 
@@ -346,6 +325,9 @@ export const keys = {
   /** A package that its upstream has quarantined. */
   upstreamQuarantine: ({ protocol, name }: UpstreamNamed) =>
     builder.of(TABLE.upstream).byte(UPSTREAM.quarantine).text(protocol).text(name).finish(),
+  /** A file that was refused for its checksum. */
+  upstreamMismatch: ({ protocol, name, version }: CacheKey) =>
+    builder.of(TABLE.upstream).byte(UPSTREAM.mismatch).text(protocol).text(name).text(version).finish(),
   /** Old addresses of the cargo index, for one crate or for all. */
   indexAliases: (crate: PackageRef | undefined) =>
     builder

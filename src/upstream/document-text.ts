@@ -1,27 +1,32 @@
-import { brotliDecompressSync, gunzipSync } from 'node:zlib'
-import { exceededJsonLimit } from '../model/json-limits.js'
+import { gzipSync } from 'node:zlib'
+import { unpackedText } from '../runtime/content/expansion.js'
+
+const TEXT_BYTES_MAX = 512 * 1024 * 1024
+
+/** An answer of an upstream, before anything has read it. */
+export interface ReceivedDocument {
+  /** Compressed as `encoding` says. */
+  readonly body: Uint8Array
+  readonly encoding: string
+  /** Its `Content-Type`. */
+  readonly type: string
+  /** After redirects. */
+  readonly url: string
+}
 
 /**
- * Unpacks a document of an upstream, and checks that parsing it is affordable. The limits grow with the bytes that the upstream has sent, so
- * a small answer cannot cost as much as the largest real ones.
- * @param body as received, compressed as `encoding` says
+ * Unpacks a document of an upstream. It is cached and read again for each download, so a small answer must not become a large document.
  * @throws Error that names the limit
  */
-export function documentText(body: Uint8Array, encoding: string, textBytesMax: number): string {
-  const bytesMax = Math.min(textBytesMax, 16 * 1024 * 1024 + 500 * body.length)
-  const valuesMax = Math.min(8_000_000, 500_000 + 20 * body.length)
-  let bytes = body
-  try {
-    if (encoding === 'gzip') bytes = gunzipSync(body, { maxOutputLength: bytesMax })
-    if (encoding === 'br') bytes = brotliDecompressSync(body, { maxOutputLength: bytesMax })
-  } catch (cause) {
-    if ((cause as NodeJS.ErrnoException).code !== 'ERR_BUFFER_TOO_LARGE') throw cause
-    throw new Error(`its ${body.length} bytes unpack to more than ${bytesMax}`, { cause })
-  }
-  const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString()
-  const isHtml = /^\s*</.test(text)
-  if (isHtml) return text
-  const exceeded = exceededJsonLimit(bytes, { depthMax: 1_000, valuesMax })
-  if (exceeded !== undefined) throw new Error(`it ${exceeded}`)
-  return text
+export function documentText({ body, encoding }: Pick<ReceivedDocument, 'body' | 'encoding'>): string {
+  return unpackedText(body, encoding, Math.min(TEXT_BYTES_MAX, 16 * 1024 * 1024 + 500 * body.length))
+}
+
+/** Returns a text as a document. That is a copy: zlib returns a part of a larger buffer. */
+export function textDocument(text: string): Uint8Array {
+  return new Uint8Array(gzipSync(text))
+}
+
+export function jsonDocument(content: unknown): Uint8Array {
+  return textDocument(JSON.stringify(content))
 }

@@ -3,6 +3,7 @@ import { releaseIdentity } from '../model/upstream-package.js'
 import type { ReachedUpstream } from './upstream-client.js'
 import type { FindOptions, UpstreamDocuments, UpstreamResponse } from './upstream-documents.js'
 
+export type Absence = Extract<UpstreamResponse, { kind: 'absent' }>
 type Document = Extract<UpstreamResponse, { kind: 'document' }>
 
 /** The document of one upstream, and the versions that it supplies. */
@@ -16,6 +17,8 @@ export type GroupResponse = UpstreamResponse & { readonly supplies: readonly Sup
 /** A name, and where it is asked for. */
 export interface GroupQuestion {
   readonly name: string
+  /** Set if only this file is looked up. */
+  readonly file?: string
   /** Has at least one upstream. */
   readonly route: Route<ReachedUpstream>
   readonly sources: readonly CachedSource[]
@@ -44,12 +47,17 @@ export async function findInGroup(
   question: GroupQuestion,
   options?: FindOptions,
 ): Promise<GroupResponse & { readonly statuses: readonly QuarantineStatus[] }> {
-  const { name, route, sources } = question
+  const { name, file, route, sources } = question
+  if (route.isByFile) return { ...(await listAll(documents, question, options)), statuses: [] }
   const found: (Document & Supply)[] = []
   const statuses: QuarantineStatus[] = []
   let absence: UpstreamResponse = { kind: 'absent' }
   for (const upstream of route.upstreams) {
-    const answer = await documents.find(upstream, name, options)
+    const answer = await documents.find(
+      upstream,
+      file === undefined ? name : { name, version: file },
+      options,
+    )
     const isQuarantined = answer.kind !== 'away' && answer.status === 'quarantined'
     if (isQuarantined || (answer.kind === 'document' && answer.staleBecause === undefined))
       statuses.push({ url: upstream.url, isQuarantined })
@@ -69,14 +77,49 @@ export async function findInGroup(
     if (hasSupplied && (!route.isMerged || answer.isDoubtful)) return alone
     absence = answer
   }
+  const joined = await join(documents, found, withoutRepeats(question, found))
+  return { ...(joined ?? { ...absence, supplies: [] }), statuses }
+}
+
+/**
+ * Joins the lists of all upstreams, as tools do with their repositories. If one fails, the lists of those before it still serve. Those after
+ * it do not stand in for it alone: they may have another package of the same name.
+ */
+async function listAll(
+  documents: Documents,
+  question: GroupQuestion,
+  options?: FindOptions,
+): Promise<GroupResponse> {
+  const found: (Document & Supply)[] = []
+  let absence: Absence = { kind: 'absent' }
+  let failure: unknown
+  for (const upstream of question.route.upstreams) {
+    const hasFallback = found.length > 0 || options?.hasFallback === true
+    const answer = await documents.find(upstream, question.name, { ...options, hasFallback })
+    if (answer.kind === 'document') found.push({ ...answer, upstream })
+    else if (answer.kind === 'absent') absence = { ...absence, ...answer }
+    else if (found.length === 0) return { ...answer, supplies: [] }
+    else failure ??= answer.error
+  }
+  // The list of an upstream need not name a version whose files it has.
+  const supplies = found.length === 1 ? found : withoutRepeats({ ...question, sources: [] }, found)
+  const joined = await join(documents, found, supplies)
+  if (joined === undefined) return { ...absence, supplies: [] }
+  return { ...joined, staleBecause: joined.staleBecause ?? failure }
+}
+
+/** @returns undefined if no version is left */
+async function join(
+  documents: Documents,
+  found: readonly (Document & Supply)[],
+  supplies: readonly Supply[],
+): Promise<(Document & GroupResponse) | undefined> {
   const [first] = found
-  const supplies = withoutRepeats(question, found)
-  if (first === undefined || supplies.every(({ versions }) => versions.length === 0))
-    return { ...absence, supplies: [], statuses }
+  if (first === undefined || supplies.every(({ versions }) => versions.length === 0)) return undefined
   const isUnchanged = found.length === 1 && supplies[0]?.versions.length === first.versions.length
-  if (isUnchanged) return { ...first, supplies: found, statuses }
+  if (isUnchanged) return { ...first, supplies: found }
   const { staleBecause } = found.find((each) => each.staleBecause !== undefined) ?? {}
-  return { ...first, ...(await documents.merged(supplies)), staleBecause, supplies, statuses }
+  return { ...first, ...(await documents.merged(supplies)), staleBecause, supplies }
 }
 
 /** One upstream supplies all files of a version: the one that a cached file of it came from, or else the first that has it. */

@@ -9,6 +9,8 @@ export interface ExpectedHash {
   readonly algorithm: string
   /** Base64. */
   readonly value: string
+  /** Set if other bytes may pass. It is asked about their SHA-256, in hex. */
+  readonly accepts?: (sha256: string) => boolean
 }
 
 /** Returns the strongest hash in a text such as `sha512-… sha1-…` (Subresource Integrity); undefined if there is none that counts. */
@@ -24,20 +26,22 @@ export function strongestHash(integrity: string, takesMd5 = false): ExpectedHash
 /** Passes bytes on, and throws at their end if they have another hash. */
 export async function* withHash(
   source: AsyncIterable<Uint8Array>,
-  { algorithm, value }: ExpectedHash,
+  { algorithm, value, accepts }: ExpectedHash,
   otherHash: (found: string) => Error,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   const hash = createHash(algorithm)
+  const sha256 = accepts && createHash('sha256')
   for await (const chunk of source) {
     hash.update(chunk)
+    sha256?.update(chunk)
     yield chunk
   }
   const found = hash.digest('base64')
-  if (found !== value) throw otherHash(`${algorithm}-${found}`)
+  const isAccepted = () => sha256 !== undefined && accepts?.(sha256.digest('hex'))
+  if (found !== value && !isAccepted()) throw otherHash(`${algorithm}-${found}`)
 }
 
-/** Returns the hash that an upstream named for an archive, out of what is kept beside it. Compare `OfferedVersion.hash`. */
-export function hashInManifest(manifest: string): string {
-  const { dist, cksum } = JSON.parse(manifest)
-  return String(cksum ?? dist?.integrity ?? dist?.shasum)
+/** Writes a hash as Subresource Integrity does. @param hex empty if there is none, as the result is then */
+export function integrityFromHex(algorithm: string, hex: string): string {
+  return hex && `${algorithm}-${Buffer.from(hex, 'hex').toString('base64')}`
 }

@@ -8,33 +8,40 @@ import { readCargoSettings } from '../formats/cargo/upstream/cargo-settings.js'
 import { readIndexDocument } from '../formats/cargo/upstream/index-document.js'
 import { readNpmDocument } from '../formats/npm/upstream/npm-document.js'
 import { readSimplePage } from '../formats/pypi/upstream/pypi-page.js'
-import { DOCUMENT_LIMITS } from './upstream-documents.js'
+import { IN_PLACE_BYTES_MAX, tryInPlace } from '../runtime/content/in-place.js'
+import { requestsTo } from './document-requests.js'
 import { UPSTREAM_READERS } from './upstream-readers.js'
 import { isLicensed } from './upstream-rules.js'
 
 const PAGE = { url: 'https://example.org/simple/a/', type: '' }
-const { textBytesMax } = DOCUMENT_LIMITS
+const answerOf = (body: Uint8Array, encoding = 'identity') => ({ ...PAGE, body, encoding })
 
-test.each(['npm.read', 'cargo.read', 'pypi.read'] as const)(
-  '%s refuses a document that unpacks to too many bytes, values or levels',
+test.each(['readNpmDocument', 'readIndexDocument', 'readPypiDocument'] as const)(
+  '%s refuses a document that unpacks to too many bytes',
   async (reader) => {
     await using content = newPool()
     const params = { [zlib.constants.BROTLI_PARAM_QUALITY]: 4 }
-    const read = (text: string) =>
-      content.run(
-        '',
-        UPSTREAM_READERS[reader],
-        zlib.brotliCompressSync(text, { params }),
-        'br',
-        'a',
-        textBytesMax,
-        PAGE,
-      )
-    await expect(read(' '.repeat(20_000_000))).rejects.toThrow('unpack to more than')
-    await expect(read(`{"a":[${'{},'.repeat(400_000)}1]}`)).rejects.toThrow(/more than \d+ values/)
-    await expect(read('['.repeat(2_000))).rejects.toThrow('levels deep')
+    const answer = answerOf(zlib.brotliCompressSync(' '.repeat(20_000_000), { params }), 'br')
+    await expect(content.run('', UPSTREAM_READERS[reader], answer, 'a')).rejects.toThrow(
+      'unpack to more than',
+    )
   },
 )
+
+test('only a document that stays small when it is unpacked is read in place', async () => {
+  const read = (length: number) => {
+    const body = zlib.gzipSync('{"name":"a"}'.padEnd(length))
+    return tryInPlace(UPSTREAM_READERS.readNpmDocument, [answerOf(body, 'gzip'), 'a'])
+  }
+  expect(await read(IN_PLACE_BYTES_MAX)).toBeDefined()
+  for (const length of [IN_PLACE_BYTES_MAX + 1, 10 * IN_PLACE_BYTES_MAX])
+    expect(await read(length)).toBeUndefined()
+})
+
+test('a small page whose links repeat a long base address is not read in place', async () => {
+  const page = Buffer.from(`<base href="/${'x'.repeat(2_000)}/">${'<a href=a.whl>'.repeat(100)}`)
+  expect(await tryInPlace(UPSTREAM_READERS.readPypiDocument, [answerOf(page), 'a'])).toBeUndefined()
+})
 
 test.each([
   ['links expand to more than', `<base href="/${'x'.repeat(60_000)}/">${'<a href=a>'.repeat(1_000)}`],
@@ -47,7 +54,7 @@ test.each([
 
 test('a crate is left out if its download address would repeat a long checksum', () => {
   const line = Buffer.from(JSON.stringify({ name: 'a', vers: '1.0.0', cksum: 'a'.repeat(257) }))
-  expect(readIndexDocument(line, 'identity', 'a', textBytesMax).versions).toEqual([])
+  expect(readIndexDocument(answerOf(line), 'a').versions).toEqual([])
 })
 
 test('a license expression that is too deep or too long allows nothing', () => {
@@ -59,11 +66,13 @@ test('a license expression that is too deep or too long allows nothing', () => {
 
 test('an npm document loses times and tags that are texts instead of tables', () => {
   const body = Buffer.from(JSON.stringify({ name: 'a', time: 'xxx', 'dist-tags': 'xxx' }))
-  const { document } = readNpmDocument(body, 'identity', 'a', textBytesMax)
+  const { document } = readNpmDocument(answerOf(body), 'a')
   expect(JSON.parse(zlib.gunzipSync(document).toString())).toEqual({ name: 'a', versions: {} })
 })
 
 test('a cargo registry is refused if its download template is very long', async () => {
   const script = new ScriptedUpstream().reply({ body: JSON.stringify({ dl: '{crate}'.repeat(1_000) }) })
-  await expect(script.run(readCargoSettings(script.client, UPSTREAM))).rejects.toThrow('where crates are')
+  await expect(script.run(readCargoSettings(requestsTo(UPSTREAM, script)))).rejects.toThrow(
+    'where crates are',
+  )
 })

@@ -7,7 +7,7 @@ import { NUGET_ADAPTER } from '../formats/nuget/upstream/nuget-adapter.js'
 import { PYPI_ADAPTER } from '../formats/pypi/upstream/pypi-adapter.js'
 import type { PackageManager } from '../model/format.js'
 import type { UpstreamVersionId } from '../model/upstream-package.js'
-import type { UpstreamAdapter } from './upstream-adapter.js'
+import type { FileId, UpstreamAdapter } from './upstream-adapter.js'
 
 /** How the registries of each format are asked. */
 export const UPSTREAM_ADAPTERS: Readonly<Record<PackageManager, UpstreamAdapter>> = {
@@ -22,10 +22,17 @@ export const UPSTREAM_ADAPTERS: Readonly<Record<PackageManager, UpstreamAdapter>
 
 /** Whether each file of a format has a document of its own, and that of a package lists only versions. */
 export function looksUpFiles(protocol: PackageManager): boolean {
-  return UPSTREAM_ADAPTERS[protocol].documentOfFile !== undefined
+  return UPSTREAM_ADAPTERS[protocol].lookUpFile !== undefined
 }
 
-/** Returns the name of the document that has a version or a file. */
-export function documentNameOf({ protocol, name, version }: UpstreamVersionId): string {
-  return UPSTREAM_ADAPTERS[protocol].documentOfFile?.(name, version) ?? name
+/** What an upstream is asked for: the name of a package, or one file. */
+export type Subject = string | FileId
+
+/** Returns what an upstream is asked for to learn about a file. */
+export function subjectOf({ protocol, name, version }: UpstreamVersionId): Subject {
+  return looksUpFiles(protocol) ? { name, version } : name
+}
+
+export function formatSubject(subject: Subject): string {
+  return typeof subject === 'string' ? subject : `${subject.name} ${subject.version}`
 }

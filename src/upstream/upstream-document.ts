@@ -1,5 +1,8 @@
-/** What rules need to know of a version. */
+import type { UpstreamRequest } from './upstream-client.js'
+
+/** What rules need to know of an entry. */
 export interface OfferedVersion {
+  /** The name of a file, or its version if a version has only one file. */
   readonly version: string
   /** How the upstream spells the name, if it was asked for in another spelling. */
   readonly spelling?: string | undefined
@@ -11,6 +14,14 @@ export interface OfferedVersion {
   readonly tags?: readonly string[]
   readonly isDeprecated?: true
   readonly isYanked?: true
+  /** Set if the file can change. Clients ask for it by this name, and `version` names its present content. */
+  readonly alias?: string | undefined
+}
+
+/** An entry in the answer of an upstream. */
+export interface UpstreamEntry extends OfferedVersion {
+  /** Absent if the adapter finds it on demand. */
+  readonly source?: Source
 }
 
 export type ProjectStatus = 'archived' | 'deprecated' | 'quarantined'
@@ -19,21 +30,26 @@ export type ProjectStatus = 'archived' | 'deprecated' | 'quarantined'
 export interface ReadDocument {
   /** Compressed with gzip. */
   readonly document: Uint8Array
-  readonly versions: readonly OfferedVersion[]
+  readonly versions: readonly UpstreamEntry[]
   /** What the upstream says about the whole package (PEP 792). Absent if it is active. */
   readonly status?: ProjectStatus | undefined
+  /** The header with which the upstream says whether the document has changed. */
+  readonly etag?: string | undefined
 }
 
 /** What is needed to fetch a version. */
 export interface Source {
-  readonly url: string
+  /** It is a function if only another request can tell. */
+  readonly url: string | (() => Promise<Pick<UpstreamRequest, 'url' | 'needsToken'>>)
   /** Hash of the archive that the upstream names, such as `sha512-…`, `sha1-…` (both in base64). */
   readonly integrity: string
+  /** Set if clients never see that hash. An admin can then accept a file that has another one. */
+  readonly mayOverrideHash?: true
   /** Of the archive, if the upstream states it. */
   readonly sizeBytes?: number | undefined
   /** The file itself, if the upstream has sent it when it was looked up. */
   readonly content?: Uint8Array | undefined
-  /** The version in the document, to be kept beside its archive. */
+  /** The index metadata, which only its format reads. It is kept beside the file. */
   readonly manifest: string
 }
 

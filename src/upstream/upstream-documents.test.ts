@@ -1,17 +1,17 @@
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { gunzipSync, gzipSync } from 'node:zlib'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { type Reply, ScriptedUpstream, UPSTREAM } from '../../test/sim/scripted-upstream.js'
 import { newPool } from '../../test/workers/new-pool.js'
 import { toNamePattern, toUpstreamName } from '../access/upstream/upstream.js'
 import { pause } from '../runtime/clock.js'
+import { IN_PLACE_BYTES_MAX } from '../runtime/content/in-place.js'
 import { silentLogger } from '../runtime/logger.js'
 import { silentMetrics } from '../runtime/metrics.js'
 import { nodeClock } from '../runtime/node-clock.js'
 import { nodeRandom } from '../runtime/node-random.js'
 import { NodeOutbound } from '../runtime/outbound/node-outbound.js'
-import { once } from '../runtime/streams.js'
 import { UPSTREAM_LIMITS, UpstreamClient } from './upstream-client.js'
 import { DOCUMENT_LIMITS, type FindOptions, UpstreamDocuments } from './upstream-documents.js'
 
@@ -22,7 +22,7 @@ test('a large document is read in a worker, and asked for once', async () => {
   let asked = 0
   const server = createServer((_, response) => {
     asked++
-    response.end(JSON.stringify({ name: 'x', versions }).padEnd(DOCUMENT_LIMITS.smallTextBytesMax + 1))
+    response.end(JSON.stringify({ name: 'x', versions }).padEnd(IN_PLACE_BYTES_MAX + 1))
   })
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   const outbound = new NodeOutbound()
@@ -124,21 +124,38 @@ test('a caller gives up on a long download, which goes on for the next one', asy
   expect(script.requests).toHaveLength(1)
 })
 
-test('only a large document goes to a worker to find a version', async () => {
-  const script = new ScriptedUpstream()
-  using run = vi.spyOn(script.content, 'run')
-  for (const more of [0, 1]) {
-    const text = documentWith('1.0.0').body.padEnd(DOCUMENT_LIMITS.smallTextBytesMax + more)
-    expect(await new UpstreamDocuments(script).sourceOf(UPSTREAM, gzipSync(text), '1.0.0')).toBeDefined()
-    expect(run).toHaveBeenCalledTimes(more)
-  }
+const JAR = { name: 'g:a', version: '1/a-1.jar' }
+const ZIP = { name: 'example.org/a', version: 'v1.0.0.zip' }
+const CENTRAL = { url: 'https://repo.maven.apache.org/maven2' }
+
+test.each([
+  ['maven', { status: 401 }, {}, 'absent'],
+  ['maven', { status: 401 }, { token: 't' }, 'away'],
+  ['maven', { status: 409 }, { token: 't' }, 'absent'],
+  ['maven', { status: 403 }, {}, 'absent'],
+  ['maven', { status: 403 }, CENTRAL, 'away'],
+  ['maven', { status: 404 }, CENTRAL, 'absent'],
+  ['maven', { status: 416 }, {}, 'document'],
+  ['go', { status: 401 }, {}, 'away'],
+  ['go', { status: 403 }, { url: 'https://proxy.golang.org' }, 'away'],
+  ['go', { status: 404, body: 'not found: fetch timed out' }, {}, 'away'],
+  ['go', { status: 410, body: 'not found: unknown revision' }, {}, 'absent'],
+] as const)('for a file of %s, %j with %j counts as %s', async (protocol, reply, settings, kind) => {
+  const script = new ScriptedUpstream().reply(reply)
+  const upstream = { ...UPSTREAM, protocol, ...settings }
+  const answer = await script.run(new UpstreamDocuments(script).find(upstream, protocol === 'go' ? ZIP : JAR))
+  expect(answer.kind).toBe(kind)
 })
 
-test('a small answer that unpacks to a large document goes to a worker', async () => {
-  const text = documentWith('1.0.0').body.padEnd(DOCUMENT_LIMITS.smallTextBytesMax + 1)
-  const { script, find } = scripted({ headers: { 'content-encoding': 'gzip' }, body: once(gzipSync(text)) })
-  using run = vi.spyOn(script.content, 'run')
-  expect([(await find()).kind, run.mock.calls.length]).toEqual(['document', 1])
+test('a caller waits for a file that an upstream may have to build, but not while that is down', async () => {
+  const script = new ScriptedUpstream().reply('silence')
+  const documents = new UpstreamDocuments(script)
+  const find = (name: string) => documents.find({ ...UPSTREAM, protocol: 'maven' }, { ...JAR, name })
+  await script.run(Promise.all([find('g:a'), find('g:b')]))
+  expect(script.clock.monotonicMs()).toBe(DOCUMENT_LIMITS.waitForBuildMs)
+  await script.pass(0)
+  await script.run(find('g:c'))
+  expect(script.clock.monotonicMs()).toBe(DOCUMENT_LIMITS.waitForBuildMs + UPSTREAM_LIMITS.silenceMs)
 })
 
 test('two upstreams at one address share no answers', async () => {
@@ -176,7 +193,8 @@ test.each([true, false])(
     const script = new ScriptedUpstream().reply({ body: settings }, redirect, {})
     const upstream = { ...UPSTREAM, protocol: 'cargo', token: 'secret' } as const
     const source = await new UpstreamDocuments(script).sourceOf(upstream, gzipSync(line), '1.0.0')
-    await script.client.get(upstream, { url: '', ...source, headers: {} }, async () => {})
+    const address = typeof source?.url === 'function' ? await source.url() : expect.fail()
+    await script.client.get(upstream, { ...address, headers: {} }, async () => {})
     expect(script.requests.map(({ url, headers }) => [new URL(url).host, headers?.authorization])).toEqual([
       ['npm.example.org', 'secret'],
       ['dl.example.org', required ? 'secret' : undefined],

@@ -1,18 +1,15 @@
 import { LRUCache } from 'lru-cache'
-import { readCargoSettings } from '../formats/cargo/upstream/cargo-settings.js'
 import { defined } from '../model/assert.js'
+import { unshared } from '../model/codec.js'
 import type { Clock } from '../runtime/clock.js'
-import type { ContentPool } from '../runtime/content/content-reader.js'
-import { upstreamSender } from '../runtime/content/content-reader.js'
+import type { DocumentRequests, RequestOptions, RequestParts } from './document-requests.js'
+import { requestsTo } from './document-requests.js'
 import type { Supply } from './group-documents.js'
-import { addressAt } from './look-up.js'
-import type { DocumentRequests } from './upstream-adapter.js'
-import { looksUpFiles, UPSTREAM_ADAPTERS } from './upstream-adapters.js'
-import type { UpstreamResponse as HttpResponse } from './upstream-client.js'
-import { type ReachedUpstream, readBody, type UpstreamClient } from './upstream-client.js'
-import type { MergedPart, ReadDocument } from './upstream-document.js'
-import { UpstreamFailure, unexpectedStatus } from './upstream-failure.js'
-import { UPSTREAM_READERS } from './upstream-readers.js'
+import type { Subject } from './upstream-adapters.js'
+import { formatSubject, looksUpFiles, UPSTREAM_ADAPTERS } from './upstream-adapters.js'
+import type { ReachedUpstream, UpstreamClient } from './upstream-client.js'
+import type { MergedPart, ReadDocument, Source } from './upstream-document.js'
+import { UpstreamFailure } from './upstream-failure.js'
 
 export const DOCUMENT_LIMITS = {
   /** A document is used for this long before the upstream is asked whether it is still right. */
@@ -23,18 +20,18 @@ export const DOCUMENT_LIMITS = {
   settingsMs: 10 * 60_000,
   /** If there is a stale document, retries end after this long. */
   refreshRetryMs: 3_000,
-  /** A caller waits this long, a little less than the gateway lets a request be silent. The download goes on for the next caller. */
+  /** A caller waits this long, a little less than most proxies let a request be silent. The download goes on for the next caller. */
   waitMs: 50_000,
+  /** The same for one file, which an upstream may first have to build from its source. */
+  waitForBuildMs: 180_000,
   /** The same if the upstream is down, and the caller has something else to serve. */
   waitWhileDownMs: 1_000,
   /** The same for a person who opens a page. */
   waitForPageMs: 3_000,
+  /** An upstream that builds on demand may be silent for this long before it sends a list. */
+  cloneMs: 45_000,
   /** Compressed documents that are cached in memory. */
   cachedBytesMax: 128 * 1024 * 1024,
-  /** A document whose text has up to this size is read on the main thread. */
-  smallTextBytesMax: 32 * 1024,
-  bodyBytesMax: 256 * 1024 * 1024,
-  textBytesMax: 512 * 1024 * 1024,
 } as const
 
 /** What an upstream says about a package: a document, none, or `away` if unavailable. */
@@ -46,8 +43,12 @@ export type UpstreamResponse =
     } & ReadDocument)
   | {
       readonly kind: 'absent'
-      /** Set after a 403, or a 404 to a token. Registries also answer so for a private package if the token is missing or has expired. */
+      /** Set after a 401 or a 403, or a 404 to a token. Registries also answer so for a private package if the token is missing or has expired. */
       readonly isDoubtful?: boolean
+      /** The name of an upstream that has asked for credentials, and has none. */
+      readonly loginAskedBy?: string
+      /** The name of an upstream that has the file, but not the manifest that the version has here. */
+      readonly otherBuildAt?: string
       /** Set if it has a page without files. */
       readonly status?: ReadDocument['status']
     }
@@ -57,14 +58,11 @@ export type UpstreamResponse =
 interface Known {
   readonly outcome: Exclude<UpstreamResponse, { kind: 'away' }>
   readonly askedMs: number
-  /** Header with which the upstream says whether the document has changed. */
-  readonly etag?: string | undefined
 }
 
-export interface DocumentParts {
+export interface DocumentParts extends RequestParts {
   readonly client: Pick<UpstreamClient, 'get' | 'isDown' | 'lastFailure'>
   readonly clock: Clock
-  readonly content: ContentPool
 }
 
 export interface FindOptions {
@@ -88,7 +86,6 @@ export class UpstreamDocuments {
   readonly #asking = new Map<string, Promise<UpstreamResponse>>()
   /** By format and address. */
   readonly #settings = new Map<string, { readonly settings: unknown; readonly askedMs: number }>()
-  readonly #reduced = new WeakMap<Uint8Array, Uint8Array>()
   /** By the first of their documents. */
   readonly #merged = new WeakMap<Uint8Array, { from: readonly MergedPart[]; merged: ReadDocument }>()
   /** The last one of each document: the tabs of a page all need the same. */
@@ -96,9 +93,13 @@ export class UpstreamDocuments {
 
   constructor(private readonly parts: DocumentParts) {}
 
-  async find(upstream: ReachedUpstream, name: string, options: FindOptions = {}): Promise<UpstreamResponse> {
+  async find(
+    upstream: ReachedUpstream,
+    subject: Subject,
+    options: FindOptions = {},
+  ): Promise<UpstreamResponse> {
     const { client, clock } = this.parts
-    const key = keyOf(upstream, name)
+    const key = keyOf(upstream, subject)
     const known = this.#known.get(key)
     // Builds ask for many files that do not exist, and upstreams count those requests too.
     const isBrieflyKnown = known?.outcome.kind === 'absent' && !looksUpFiles(upstream.protocol)
@@ -108,10 +109,11 @@ export class UpstreamDocuments {
     const stale = known?.outcome.kind === 'document' ? known.outcome : undefined
     // Who asks anew has found the cached document of no use, and needs all retries.
     const canUseStale = stale !== undefined && options.isNew !== true
-    const asking = this.#asking.get(key) ?? this.#ask(upstream, name, key, canUseStale)
+    const asking = this.#asking.get(key) ?? this.#ask(upstream, subject, key, canUseStale)
     this.#asking.set(key, asking)
     const isBrief = client.isDown(upstream) && (stale !== undefined || options.hasFallback === true)
-    const usual = options.isForPage === true ? 'waitForPageMs' : 'waitMs'
+    const longest = typeof subject === 'string' || options.hasFallback === true ? 'waitMs' : 'waitForBuildMs'
+    const usual = options.isForPage === true ? 'waitForPageMs' : longest
     const outcome = await this.#within(upstream, asking, isBrief ? 'waitWhileDownMs' : usual)
     return outcome.kind === 'away' && stale !== undefined
       ? { ...stale, staleBecause: outcome.error }
@@ -119,34 +121,38 @@ export class UpstreamDocuments {
   }
 
   /** Returns the last answer, however old, and asks nobody. */
-  peek(upstream: ReachedUpstream, name: string): UpstreamResponse | undefined {
-    return this.#known.peek(keyOf(upstream, name))?.outcome
+  peek(upstream: ReachedUpstream, subject: Subject): UpstreamResponse | undefined {
+    return this.#known.peek(keyOf(upstream, subject))?.outcome
+  }
+
+  /** Drops an answer that has turned out to be wrong. */
+  forget(upstream: ReachedUpstream, subject: Subject): void {
+    this.#known.delete(keyOf(upstream, subject))
   }
 
   /** Returns what a document says about a version, and asks nobody. */
   async manifestIn(upstream: ReachedUpstream, document: Uint8Array, version: string) {
     const last = this.#manifests.get(document)
     if (last?.version === version) return last.manifest
-    const settings = async () => ({ template: '', isAuthRequired: false })
-    const { manifest } = (await this.sourceOf(upstream, document, version, settings)) ?? {}
+    const { manifest } = (await this.sourceOf(upstream, document, version)) ?? {}
     this.#manifests.set(document, { version, manifest })
     return manifest
   }
 
   /** Returns where the archive of a version is; undefined if the document does not say so. @throws UPSTREAM_FAILED */
-  sourceOf(
+  async sourceOf(
     upstream: ReachedUpstream,
     document: Uint8Array,
     version: string,
-    settings = () => this.#settingsOf(upstream, () => readCargoSettings(this.parts.client, upstream)),
-  ) {
-    const { protocol } = upstream
-    const reader = UPSTREAM_READERS[`${protocol}.find`]
-    const find = async (template = '') =>
-      isSmall(document)
-        ? reader.read(document, version, template)
-        : this.parts.content.run(upstreamSender(upstream.upstream), reader, document, version, template)
-    return UPSTREAM_ADAPTERS[protocol].sourceOf({ find, upstream, settings })
+  ): Promise<Source | undefined> {
+    return UPSTREAM_ADAPTERS[upstream.protocol].sourceOf?.(document, version, this.requestsTo(upstream))
+  }
+
+  requestsTo(upstream: ReachedUpstream, options?: RequestOptions): DocumentRequests {
+    return requestsTo(upstream, this.parts, {
+      ...options,
+      settings: (read) => this.#settingsOf(upstream, read),
+    })
   }
 
   /** Returns one document with the versions that each upstream supplies. It is made again only after a change. */
@@ -160,12 +166,8 @@ export class UpstreamDocuments {
     const isSame = ({ document, versions }: MergedPart, at: number) =>
       document === parts[at]?.document && versions.join() === parts[at].versions.join()
     if (last?.from.length === parts.length && last.from.every(isSame)) return last.merged
-    const { upstream, protocol } = first.upstream
-    const document = await this.parts.content.run(
-      upstreamSender(upstream),
-      UPSTREAM_READERS[`${protocol}.merge`],
-      parts,
-    )
+    const merge = defined(UPSTREAM_ADAPTERS[first.upstream.protocol].merge, 'a way to merge documents')
+    const document = await this.requestsTo(first.upstream).read(merge, parts)
     // Tags come from the first upstream alone.
     const later = supplies.slice(1).flatMap(({ versions }) => versions.map((each) => ({ ...each, tags: [] })))
     const merged = { document, versions: [...first.versions, ...later] }
@@ -173,24 +175,10 @@ export class UpstreamDocuments {
     return merged
   }
 
-  /** Returns a document with only what installers read. */
-  async reduced(protocol: ReachedUpstream['protocol'], document: Uint8Array): Promise<Uint8Array> {
-    if (UPSTREAM_ADAPTERS[protocol].functions.reduce === undefined) return document
-    const reduced =
-      this.#reduced.get(document) ??
-      (await this.parts.content.run(
-        upstreamSender(protocol),
-        UPSTREAM_READERS[`${protocol}.reduce`],
-        document,
-      ))
-    this.#reduced.set(document, reduced)
-    return reduced
-  }
-
   #within(
     upstream: ReachedUpstream,
     asking: Promise<UpstreamResponse>,
-    limit: 'waitMs' | 'waitWhileDownMs' | 'waitForPageMs',
+    limit: 'waitMs' | 'waitForBuildMs' | 'waitWhileDownMs' | 'waitForPageMs',
   ): Promise<UpstreamResponse> {
     return new Promise((resolve) => {
       const timer = this.parts.clock.after(DOCUMENT_LIMITS[limit], () => {
@@ -203,14 +191,14 @@ export class UpstreamDocuments {
 
   async #ask(
     upstream: ReachedUpstream,
-    name: string,
+    subject: Subject,
     key: string,
     canUseStale: boolean,
   ): Promise<UpstreamResponse> {
     try {
-      const next = await this.#read(upstream, name, this.#known.get(key), canUseStale)
-      this.#known.set(key, { ...next, askedMs: this.parts.clock.monotonicMs() })
-      return next.outcome
+      const outcome = await this.#read(upstream, subject, this.#known.get(key)?.outcome, canUseStale)
+      this.#known.set(key, { outcome, askedMs: this.parts.clock.monotonicMs() })
+      return outcome
     } catch (error) {
       return { kind: 'away', error }
     } finally {
@@ -218,82 +206,34 @@ export class UpstreamDocuments {
     }
   }
 
-  #read(
+  async #read(
     upstream: ReachedUpstream,
-    name: string,
-    before: Known | undefined,
+    subject: Subject,
+    before: Known['outcome'] | undefined,
     canUseStale: boolean,
-  ): Promise<Omit<Known, 'askedMs'>> {
-    const adapter = UPSTREAM_ADAPTERS[upstream.protocol]
-    const headers = {
-      'accept-encoding': 'gzip, br',
-      ...adapter.headers,
-      ...(before?.etag !== undefined && { 'if-none-match': before.etag }),
-    }
-    const retryWithinMs = canUseStale ? DOCUMENT_LIMITS.refreshRetryMs : undefined
-    if (adapter.lookUp !== undefined) return this.#lookUp(upstream, name, before, retryWithinMs)
-    const request = { url: `${upstream.url}/${adapter.pathOf?.(name)}`, headers, retryWithinMs }
-    return this.parts.client.get(upstream, request, async (response) => {
-      const { status, headers } = response
-      if (status === 304 && before !== undefined) return before
-      const absence = absenceIn(status, upstream, before)
-      if (absence !== undefined) return { outcome: absence }
-      const fromHead = adapter.readHead?.(response, name, this.parts.clock.wallMs())
-      const document = fromHead ?? (await this.#readBody(upstream, name, response))
-      const outcome = outcomeOf(document)
-      return { outcome, etag: typeof headers.etag === 'string' ? headers.etag : undefined }
+  ): Promise<Known['outcome']> {
+    const { list, lookUpFile } = UPSTREAM_ADAPTERS[upstream.protocol]
+    let absence: Known['outcome'] = { kind: 'absent' }
+    const requests = this.requestsTo(upstream, {
+      previous: before?.kind === 'document' ? before : undefined,
+      retryWithinMs: canUseStale ? DOCUMENT_LIMITS.refreshRetryMs : undefined,
+      silenceMs: this.#silenceMsFor(upstream, subject, canUseStale),
+      onAbsent(status) {
+        absence = absenceAfter(status, upstream)
+      },
     })
+    if (typeof subject === 'string') {
+      const document = await list(subject, requests)
+      return document === undefined ? absence : outcomeOf(document)
+    }
+    const entry = await lookUpFile?.(subject, requests)
+    return entry === undefined ? absence : { kind: 'document', document: NO_DOCUMENT, versions: [entry] }
   }
 
-  async #lookUp(
-    upstream: ReachedUpstream,
-    name: string,
-    before: Known | undefined,
-    retryWithinMs: number | undefined,
-  ): Promise<Omit<Known, 'askedMs'>> {
-    const { lookUp, silenceMs } = UPSTREAM_ADAPTERS[upstream.protocol]
-    let absence: Known['outcome'] | undefined
-    const get: DocumentRequests['get'] = (path, headers, read) =>
-      this.parts.client.get(
-        upstream,
-        { url: addressAt(upstream, path), headers, retryWithinMs, silenceMs },
-        async (response) => {
-          absence = absenceIn(response.status, upstream, before)
-          return absence === undefined ? read(response) : undefined
-        },
-      )
-    const document = await lookUp?.(name, {
-      upstream,
-      get,
-      nowMs: this.parts.clock.wallMs(),
-      settings: (read) => this.#settingsOf(upstream, read),
-    })
-    return { outcome: document === undefined ? (absence ?? { kind: 'absent' }) : outcomeOf(document) }
-  }
-
-  /** @throws UPSTREAM_FAILED */
-  async #readBody(upstream: ReachedUpstream, name: string, response: HttpResponse): Promise<ReadDocument> {
-    const { status, headers } = response
-    const { mayExpand } = UPSTREAM_ADAPTERS[upstream.protocol]
-    const reader = UPSTREAM_READERS[`${upstream.protocol}.read`]
-    if (status !== 200) throw unexpectedStatus(upstream, name, status)
-    const body = await readBody(upstream, response, DOCUMENT_LIMITS.bodyBytesMax)
-    const encoding = String(headers['content-encoding'] ?? 'identity')
-    const page = { url: response.url, type: String(headers['content-type']) }
-    const { smallTextBytesMax, textBytesMax } = DOCUMENT_LIMITS
-    const inPlace = async () => reader.read(body, encoding, name, smallTextBytesMax, page)
-    const inWorker = async () => {
-      const sender = upstreamSender(upstream.upstream)
-      const read = await this.parts.content.run(sender, reader, body, encoding, name, textBytesMax, page)
-      // The document is cached, and must not keep the whole message of the worker in memory.
-      return { ...read, document: new Uint8Array(read.document) }
-    }
-    // A body that unpacks to more fails in place, and gets its real limit in the worker.
-    const reading = mayExpand || body.length > smallTextBytesMax ? inWorker() : inPlace().catch(inWorker)
-    return reading.catch((cause: Error) => {
-      const why = `asked for ${name}, it gives an answer of no use: ${cause.message}`
-      throw new UpstreamFailure(upstream, why, { cause })
-    })
+  /** Upstreams whose files are looked up one by one may build them on demand. @returns undefined for the usual limit */
+  #silenceMsFor(upstream: ReachedUpstream, subject: Subject, wasThere: boolean): number | undefined {
+    if (!looksUpFiles(upstream.protocol) || wasThere || this.parts.client.isDown(upstream)) return undefined
+    return typeof subject === 'string' ? DOCUMENT_LIMITS.cloneMs : DOCUMENT_LIMITS.waitForBuildMs
   }
 
   async #settingsOf<T>({ protocol, url }: ReachedUpstream, read: () => Promise<T>): Promise<T> {
@@ -308,42 +248,33 @@ export class UpstreamDocuments {
   }
 }
 
-/** @param document one that this node has compressed, so its last four bytes truly state the size of its text */
-function isSmall(document: Uint8Array): boolean {
-  return Buffer.from(document.subarray(-4)).readUInt32LE() <= DOCUMENT_LIMITS.smallTextBytesMax
-}
+/** The entry of a file that was looked up says all about it. */
+const NO_DOCUMENT = new Uint8Array()
 
-/** Returns undefined unless a status says that an upstream lacks what was asked for. */
-function absenceIn(
-  status: number,
-  { protocol, token }: ReachedUpstream,
-  before: Known | undefined,
-): Known['outcome'] | undefined {
-  // Cargo registries may also say so with 410 and 451.
-  if (status === 404 || status === 410 || status === 451)
-    return { kind: 'absent', isDoubtful: status === 404 && token !== undefined }
-  // With a token, or for a package that was there before, it is more likely a refusal.
-  const isRefusal = token !== undefined || before?.outcome.kind === 'document'
-  const isMissing = status === 403 && UPSTREAM_ADAPTERS[protocol].deniesMissing && !isRefusal
-  return isMissing ? { kind: 'absent', isDoubtful: true } : undefined
+function absenceAfter(status: number, { upstream, token }: ReachedUpstream): Known['outcome'] {
+  if (status === 401) return { kind: 'absent', isDoubtful: true, loginAskedBy: upstream }
+  return { kind: 'absent', isDoubtful: status === 403 || (status === 404 && token !== undefined) }
 }
 
 /** A package that was taken back as a whole still has a document, without versions. */
 function outcomeOf(document: ReadDocument): Known['outcome'] {
-  if (document.versions.length > 0) return { kind: 'document', ...document }
+  // The document is cached, and must not keep the whole message of a worker in memory.
+  if (document.versions.length > 0)
+    return { kind: 'document', ...document, document: unshared(document.document) }
   return { kind: 'absent', ...(document.status && { status: document.status }) }
 }
 
 /** Two upstreams at one address may have tokens for different packages. */
-function keyOf({ upstream, protocol, url }: ReachedUpstream, name: string): string {
-  return `${upstream} ${protocol} ${url} ${name}`
+function keyOf({ upstream, protocol, url }: ReachedUpstream, subject: Subject): string {
+  return `${upstream} ${protocol} ${url} ${formatSubject(subject)}`
 }
 
 const ENTRY_BYTES = 200
 
 function sizeOf({ outcome }: Known): number {
   if (outcome.kind === 'absent') return ENTRY_BYTES
-  return outcome.document.length + outcome.versions.length * ENTRY_BYTES
+  const contentBytes = outcome.versions[0]?.source?.content?.length ?? 0
+  return outcome.document.length + contentBytes + outcome.versions.length * ENTRY_BYTES
 }
 
 /** It may work, so this is no outage. */

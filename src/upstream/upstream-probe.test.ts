@@ -14,7 +14,7 @@ test.each<['npm' | 'cargo', Reply, string, string]>([
   ['cargo', { status: 403 }, 'fails', '--token-file'],
 ])('%s and %o: %s', async (protocol, reply, outcome, message) => {
   const script = new ScriptedUpstream().reply(reply)
-  const result = await script.run(probeUpstream(script.client, { ...UPSTREAM, protocol }))
+  const result = await script.run(probeUpstream(script, { ...UPSTREAM, protocol }))
   expect(result).toEqual({ outcome, message: expect.stringContaining(message) })
   expect(script.clock.monotonicMs()).toBeLessThanOrEqual(5_000)
 })

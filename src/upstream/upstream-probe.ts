@@ -1,6 +1,8 @@
 import { probeOciRegistry } from '../formats/oci/upstream/oci-client.js'
 import { hasReason } from '../model/error.js'
 import { isOfPackage, type UpstreamProtocol } from '../model/upstream-package.js'
+import type { RequestParts } from './document-requests.js'
+import { requestsTo } from './document-requests.js'
 import { UPSTREAM_ADAPTERS } from './upstream-adapters.js'
 import type { ReachedUpstream, UpstreamClient } from './upstream-client.js'
 
@@ -16,13 +18,13 @@ export interface ProbeResult {
 
 /** Tries the address and the token of an upstream, without naming a package. */
 export async function probeUpstream(
-  client: Pick<UpstreamClient, 'get' | 'retrying'>,
+  parts: RequestParts & { readonly client: Pick<UpstreamClient, 'retrying'> },
   upstream: ReachedUpstream<UpstreamProtocol>,
 ): Promise<ProbeResult> {
   try {
     const doubt = await (isOfPackage(upstream)
-      ? UPSTREAM_ADAPTERS[upstream.protocol].probe(client, upstream, LIMITS)
-      : probeOciRegistry(client, upstream, LIMITS))
+      ? UPSTREAM_ADAPTERS[upstream.protocol].probe(requestsTo(upstream, parts, LIMITS))
+      : probeOciRegistry(parts.client, upstream, LIMITS))
     return { outcome: doubt === undefined ? 'works' : 'unknown', message: doubt ?? '' }
   } catch (error) {
     if (!hasReason(error, 'UPSTREAM_FAILED')) throw error

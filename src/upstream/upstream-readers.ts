@@ -1,17 +1,16 @@
-import type { PackageManager } from '../model/format.js'
-import { defineReaders } from '../runtime/content/content-reader.js'
-import type { CachedContents, DocumentFunctions } from './upstream-adapter.js'
-import { UPSTREAM_ADAPTERS } from './upstream-adapters.js'
+import { CARGO_UPSTREAM_READERS } from '../formats/cargo/upstream/cargo-adapter.js'
+import { GO_UPSTREAM_READERS } from '../formats/go/upstream/go-adapter.js'
+import { MAVEN_UPSTREAM_READERS } from '../formats/maven/upstream/maven-adapter.js'
+import { NPM_UPSTREAM_READERS } from '../formats/npm/upstream/npm-adapter.js'
+import { NUGET_UPSTREAM_READERS } from '../formats/nuget/upstream/nuget-adapter.js'
+import { PYPI_UPSTREAM_READERS } from '../formats/pypi/upstream/pypi-adapter.js'
 
-type Functions = Required<DocumentFunctions & Pick<CachedContents, 'inspect' | 'copyOut'>>
-
-const functions = Object.entries(UPSTREAM_ADAPTERS).flatMap(([protocol, adapter]) => {
-  const { inspect, copyOut } = adapter.contents ?? {}
-  const all = Object.entries({ ...adapter.functions, inspect, copyOut })
-  return all.flatMap(([name, read]) => (read === undefined ? [] : [[`${protocol}.${name}`, read]]))
-})
-
-/** The readers of what upstreams send, by format and function: `npm.read`. A format has only those that its adapter has. */
-export const UPSTREAM_READERS = defineReaders<{
-  readonly [Name in keyof Functions as `${PackageManager}.${Name}`]: Functions[Name]
-}>(Object.fromEntries(functions))
+/** The readers of what upstreams send. */
+export const UPSTREAM_READERS = {
+  ...NPM_UPSTREAM_READERS,
+  ...CARGO_UPSTREAM_READERS,
+  ...PYPI_UPSTREAM_READERS,
+  ...MAVEN_UPSTREAM_READERS,
+  ...GO_UPSTREAM_READERS,
+  ...NUGET_UPSTREAM_READERS,
+}

@@ -5,6 +5,7 @@ import { affects, type PackageAdvisory } from '../model/advisory.js'
 import { FORMATS, type PackageManager } from '../model/format.js'
 import { isPath } from '../model/name-prefix.js'
 import { quietly } from '../model/quietly.js'
+import type { UpstreamVersionId } from '../model/upstream-package.js'
 import { releaseOf } from '../model/upstream-package.js'
 import { rangesOf } from '../model/version-ranges.js'
 import type { OfferedVersion } from './upstream-document.js'
@@ -57,16 +58,24 @@ export function verdictOn(
   )
   const allowing = own.filter(({ demand }) => demand.kind === 'allow')
   const malware = osvEcosystem && advisories.find((each) => affects(each, version(), osvEcosystem))
-  const isExcepted = allowing.some(
-    ({ packages, versions }) =>
-      !packages.endsWith('*') && versions !== undefined && ranges.isOnly(versions, version()),
-  )
+  const isExcepted = allowing.some((rule) => allowsOnly(rule, { protocol, name, version: offered.version }))
   if (malware !== undefined && !isExcepted) return { isAllowed: false, malware }
   if (allowing.length > 0) return { isAllowed: true }
   const refusing = own.filter((rule) => !meets(rule, offered, nowMs))
   // Somebody had a reason to name this version.
   const refusedBy = refusing.find(({ demand }) => demand.kind === 'block') ?? refusing[0]
   return { isAllowed: false, ...(refusedBy && { refusedBy }) }
+}
+
+/** Whether a rule allows exactly this name and version, and nothing else. */
+export function allowsOnly(
+  { demand, protocol, packages, versions }: UpstreamRule,
+  id: UpstreamVersionId,
+): boolean {
+  if (demand.kind !== 'allow' || (protocol ?? id.protocol) !== id.protocol || !coversExactly(packages, id))
+    return false
+  const ranges = rangesOf({ name: FORMATS[id.protocol].qualifiedName(id.name) })
+  return !packages.endsWith('*') && versions !== undefined && ranges.isOnly(versions, releaseOf(id))
 }
 
 /**

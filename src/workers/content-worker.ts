@@ -5,6 +5,7 @@ import { PACKAGE_READERS } from '../archive/package-readers.js'
 import { IMAGE_READERS } from '../formats/oci/archive/image-readers.js'
 import { SBOM_READERS } from '../formats/oci/archive/sbom.js'
 import { BODY_READERS } from '../gateway/body-readers.js'
+import { INDEX_READERS } from '../gateway/index-readers.js'
 import { serveJobs } from '../runtime/content/serve-jobs.js'
 import { UPSTREAM_READERS } from '../upstream/upstream-readers.js'
 import { workerFile } from './worker-file.js'
@@ -13,6 +14,7 @@ const readers = [
   BODY_READERS,
   FILE_READERS,
   IMAGE_READERS,
+  INDEX_READERS,
   PACKAGE_READERS,
   SBOM_READERS,
   UPSTREAM_READERS,

@@ -19,6 +19,8 @@ test('if its node stops during a download, the client gets the rest from another
   const answer = await site.get(format.filePath('large', '1.0.0', bytes))
   // A gateway notices that its node is gone only while its client reads.
   const received = answer.arrayBuffer()
+  // The download uses the share of its caller.
+  expect(fetches.mock.calls[0]?.[1]).toBe('ada')
   const { nodeId } = (fetches.mock.contexts[0] as { context: RegistryContext }).context.state
   const fetching = [0, 1, 2].find((at) => site.cluster.node(at).config.nodeId === nodeId) as number
   const stopped = site.cluster.stopNode(fetching)

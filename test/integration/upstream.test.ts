@@ -533,7 +533,8 @@ test('a package that hides one of an upstream is announced first, and an admin c
   expect((await run('upstream', 'show', 'padder')).out).toContain('2.0.0')
   await run('upstream', 'reserve', 'padd*')
   expect(await served()).toEqual(['1.0.0'])
-  expect((await run('upstream', 'unhide', 'padder')).err).toContain('padder is reserved by padd*')
+  await run('upstream', 'unhide', 'padder')
+  expect(await served()).toEqual(['2.0.0'])
 })
 
 test('npm hears that its package hides one of an upstream, also right after the first upstream was added', async () => {

@@ -99,8 +99,8 @@ export interface Route<T> {
   readonly upstreams: readonly T[]
   /** Whether all of them supply versions, and not only the first that has the name. */
   readonly isMerged: boolean
-  /** Set if they are in no group. Each version then comes from the first one that has it, and the list from the first that has one. */
-  readonly isByVersion?: true
+  /** Set if each file comes from the first one that has it, as the tools of its format take it from their repositories. */
+  readonly isByFile?: true
 }
 
 /**
@@ -118,6 +118,9 @@ export function routeFor<T extends Upstream, Protocol extends UpstreamProtocol>(
   const members = group.members
     .flatMap((member) => upstreams.find(({ upstream }) => upstream === member) ?? [])
     .filter((each): each is T & Upstream<Protocol> => patternLength(each, of) >= 0)
+  // A group that merges every name only sets the order.
+  if (isAskedByFile(of) && group.merged.some((pattern) => formOf(of.protocol, pattern) === '*'))
+    return { upstreams: members, isMerged: true, isByFile: true }
   if (group.merged.some((pattern) => coversExactly(pattern, of)))
     return { upstreams: members, isMerged: true }
   const first = members.findIndex((each) => patternLength(each, of) === patternLength(best, of))
@@ -126,10 +129,13 @@ export function routeFor<T extends Upstream, Protocol extends UpstreamProtocol>(
 
 /** In some formats, the upstreams whose pattern for the name is as long are asked too. */
 function routeWithoutGroup<T extends Upstream>(best: T, upstreams: readonly Upstream[], of: Named): Route<T> {
-  if (of.protocol === 'oci' || !FORMATS[of.protocol].triesAllUpstreams)
-    return { upstreams: [best], isMerged: false }
+  if (!isAskedByFile(of)) return { upstreams: [best], isMerged: false }
   const equals = upstreams.filter((each): each is T => patternLength(each, of) === patternLength(best, of))
-  return { upstreams: equals, isMerged: false, isByVersion: true }
+  return { upstreams: equals, isMerged: true, isByFile: true }
+}
+
+function isAskedByFile({ protocol }: Named): boolean {
+  return protocol !== 'oci' && FORMATS[protocol].files?.manifestOf !== undefined
 }
 
 /** Returns the length of an upstream's longest pattern that covers a name; -1 if none does. */

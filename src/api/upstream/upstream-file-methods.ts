@@ -2,6 +2,7 @@ import { MarketplaceError } from '../../model/error.js'
 import { PACKAGE_MANAGERS, type PackageManager } from '../../model/format.js'
 import { toImageDigest, toRepository } from '../../model/image-name.js'
 import { quoted } from '../../model/quoted.js'
+import { callerName } from '../../registry/access/caller-name.js'
 import type { CallOptions, RegistryContext } from '../../registry/context.js'
 import { noteUpstreamDownload } from '../../registry/inventory/downloaders.js'
 import { checkIndex, tryCatchUp } from '../../registry/read-view.js'
@@ -27,7 +28,12 @@ export function fileMethods(
     options: CallOptions,
   ) {
     checkIndex(minIndex, 'min_index')
-    if (protocol !== 'oci') return files.begin({ protocol: protocolOf(protocol), name, version }, minIndex)
+    if (protocol !== 'oci')
+      return files.begin(
+        { protocol: protocolOf(protocol), name, version },
+        minIndex,
+        callerName(options.caller),
+      )
     const demand = minIndex === 0 ? {} : ({ consistency: 'stale', minIndex } as const)
     const question = { ref: toRepository(name), demand, options }
     return (await registry.upstreamImages.blob(question, toImageDigest(version, 'version'), 'read')).file
@@ -63,11 +69,13 @@ export function fileMethods(
       checkIndex(minIndex, 'min_index')
       const id = { protocol: protocolOf(protocol), name, version }
       const method = waitsUntilStored ? 'store' : acceptsPending ? 'begin' : 'fetch'
-      const found = await files[method](id, minIndex)
-      if (isPending<FetchedVersion>(found)) return { isPending: true, sizeBytes: found.sizeBytes ?? 0 }
+      const found = await files[method](id, minIndex, callerName(options.caller))
+      const { publishedAtMs } = found
+      if (isPending<FetchedVersion>(found))
+        return { isPending: true, sizeBytes: found.sizeBytes ?? 0, publishedAtMs }
       const { sha256, sizeBytes, notice = '', archive } = found
       if (archive !== undefined) await noteUpstreamDownload(registry, sha256, options)
-      return { sha256, sizeBytes, notice, archive: archive && toBuffer(archive) }
+      return { sha256, sizeBytes, notice, publishedAtMs, archive: archive && toBuffer(archive) }
     }),
     DownloadUpstreamFile: serverStream(
       api,

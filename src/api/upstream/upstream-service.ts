@@ -1,4 +1,6 @@
 import type { CacheLimit, Upstream, UpstreamRule } from '../../access/upstream/upstream.js'
+import { reducedDocument } from '../../formats/npm/registry/reduced-documents.js'
+import { UpstreamKeys } from '../../formats/npm/registry/upstream-keys.js'
 import { MarketplaceError } from '../../model/error.js'
 import { formatDigest, toImageDigest, toManifestReference, toRepository } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
@@ -8,13 +10,13 @@ import { checkIndex, openView } from '../../registry/read-view.js'
 import { cacheEntries, evictable, largestOf, usageOf } from '../../registry/upstream/cache-usage.js'
 import { CachedPackages } from '../../registry/upstream/cached-packages.js'
 import { describeImage } from '../../registry/upstream/described-image.js'
+import type { FoundUpstreamPackage } from '../../registry/upstream/found-package.js'
 import type { ImageQuestion } from '../../registry/upstream/image-place.js'
 import { tryUpstream } from '../../registry/upstream/try-upstream.js'
 import { readAttestations } from '../../registry/upstream/upstream-attestations.js'
 import { isPending } from '../../registry/upstream/upstream-fetches.js'
-import { UpstreamKeys } from '../../registry/upstream/upstream-keys.js'
 import { sharedNames } from '../../registry/upstream/upstream-names.js'
-import { type FoundUpstreamPackage, UpstreamPackages } from '../../registry/upstream/upstream-packages.js'
+import { UpstreamPackages } from '../../registry/upstream/upstream-packages.js'
 import type { UpstreamServiceHandlers } from '../../rpc/gen/ggen/marketplace/v1/UpstreamService.js'
 import { type Received, type Sent, textOrAbsent, toCount } from '../../wire/message.js'
 import { toBuffer } from '../../wire/metadata-message.js'
@@ -74,7 +76,7 @@ export function upstreamService(
       if (revision === knownRevision) return { revision, unchanged: true }
       if (document === undefined || document.length <= PART_BYTES_MAX) return foundToMessage(found)
       if (!acceptsParts) {
-        const reduced = await registry.upstreamDocuments.reduced(protocolOf(protocol), document)
+        const reduced = await reducedDocument(registry.content, protocol, document)
         return foundToMessage({ ...found, document: reduced })
       }
       const part = document.subarray(documentOffset, documentOffset + PART_BYTES_MAX)
@@ -216,6 +218,7 @@ function foundToMessage(found: FoundUpstreamPackage): Sent<'FindUpstreamPackageR
     kept: kept.map(toMessage),
     yanked: yanked.map(toMessage),
     status,
+    hasOwnVersions: found.hasOwnVersions,
     stale: document === undefined || failure !== undefined,
     failure,
     withdrawn: [...withdrawn],

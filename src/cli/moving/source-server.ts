@@ -3,16 +3,17 @@ import { gunzipped } from '../../archive/gunzipped.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { PackageManager } from '../../model/format.js'
 import type { UpstreamProtocol } from '../../model/upstream-package.js'
+import { NO_POOL } from '../../runtime/content/content-reader.js'
 import { silentLogger } from '../../runtime/logger.js'
 import { silentMetrics } from '../../runtime/metrics.js'
 import { nodeClock } from '../../runtime/node-clock.js'
 import { nodeRandom } from '../../runtime/node-random.js'
 import { NodeOutbound } from '../../runtime/outbound/node-outbound.js'
 import type { OutboundStream } from '../../runtime/outbound/outbound.js'
+import type { DocumentRequests } from '../../upstream/document-requests.js'
+import { addressAt } from '../../upstream/document-requests.js'
 import { isEncoded, isFileStatus, type RemoteFile } from '../../upstream/download.js'
-import { addressAt } from '../../upstream/look-up.js'
-import type { DocumentRequests } from '../../upstream/upstream-adapter.js'
-import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
+import type { DocumentAddress } from '../../upstream/look-up.js'
 import {
   type ReachedUpstream,
   UPSTREAM_LIMITS,
@@ -103,9 +104,8 @@ export class SourceServer<Protocol extends UpstreamProtocol = PackageManager> im
   }
 
   /** Reads the document of a package, where the adapter of its format looks for it. @throws SourceTrouble */
-  packageDocument(this: SourceServer, name: string): Promise<SourceDocument> {
-    const { pathOf, headers } = UPSTREAM_ADAPTERS[this.upstream.protocol]
-    return this.document(`${this.base}/${pathOf?.(name)}`, headers)
+  packageDocument({ path, accept }: DocumentAddress): Promise<SourceDocument> {
+    return this.document(`${this.base}/${path}`, { accept })
   }
 
   /** Runs requests of the adapter of its format. @throws SourceTrouble */
@@ -114,6 +114,7 @@ export class SourceServer<Protocol extends UpstreamProtocol = PackageManager> im
     const requests: DocumentRequests = {
       upstream,
       nowMs: Date.now(),
+      read: (reader, ...input) => NO_POOL.run('', reader, ...input),
       settings: async (read) => {
         this.#settings ??= await read()
         return this.#settings as never

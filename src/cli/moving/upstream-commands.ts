@@ -29,16 +29,22 @@ export const addUpstreamMoveCommands: AddCommand = (parent, context) => {
     .action((url, options, command) => alias(context(command), url, options.remove === true))
   parent
     .command('unhide')
-    .summary("Serve an upstream's package instead of the one here that hides it")
+    .summary("Serve an upstream's package instead of the one here, or beside it")
     .description(
-      "Let npm and cargo get an upstream's package instead of the one here with the same name. That one stays, and `upstream reserve` brings it back.",
+      "Let installers get an upstream's package, although its name is reserved or a package here has it. That one stays, and `upstream reserve` brings it back.",
     )
     .argument('<names...>', 'Names, such as lodash or @types/node')
+    .option('--merge', 'Serve the versions of both. If both have a version, the one here wins')
     .addOption(formatOption(PACKAGE_MANAGERS))
     .option('--cargo', 'The same as --format cargo')
     .option('--pypi', 'The same as --format pypi')
-    .addHelpText('after', example('upstream unhide lodash', 'upstream unhide cargo:serde'))
-    .action((names, options, command) => unhide(context(command), names, formatIn(options, names[0])))
+    .addHelpText(
+      'after',
+      example('upstream unhide lodash', 'upstream unhide maven:org.yaml:snakeyaml --merge'),
+    )
+    .action((names, options, command) =>
+      unhide(context(command), names, formatIn(options, names[0]), options.merge),
+    )
 }
 
 async function alias(context: CommandContext, given: string, removes: boolean): Promise<void> {
@@ -57,6 +63,7 @@ async function unhide(
   context: CommandContext,
   names: readonly string[],
   manager: PackageManager,
+  merge: true | undefined,
 ): Promise<void> {
   const refs = names.map((name) =>
     parseTypedPackage(FORMATS[manager].qualifiedName(nativeNameIn(manager, name)), 'NAMES'),
@@ -64,32 +71,36 @@ async function unhide(
   const { signer } = await context.signingKey(undefined, { make: false })
   const done = await context.withCluster(async (client) => {
     const done = []
-    for (const ref of refs) done.push(await unhideOne(client, signer, ref))
+    for (const ref of refs) done.push(await unhideOne(client, signer, ref, merge))
     return done
   })
   context.output.result(
     { names: done },
-    done.map(({ name, upstream }) => `${name} comes from the upstream ${upstream}`),
+    done.map(
+      ({ name, upstream }) =>
+        `${name} comes from ${merge ? 'this registry and ' : ''}the upstream ${upstream}`,
+    ),
   )
 }
 
-/** A reservation of exactly this name ends too. @throws INVALID_ARGUMENT if the upstream would still not be asked, PACKAGE_NOT_FOUND */
-async function unhideOne({ access, upstreams }: MarketplaceClient, signer: Signer, ref: PackageRef) {
+/** A reservation of exactly this name ends too, and a reserved prefix stays for all others. @throws INVALID_ARGUMENT if the upstream would still not be asked, PACKAGE_NOT_FOUND */
+async function unhideOne(
+  { access, upstreams }: MarketplaceClient,
+  signer: Signer,
+  ref: PackageRef,
+  merge: true | undefined,
+) {
   const [shared] = await upstreams.sharedNames([ref])
   if (shared === undefined)
     throw refused(`no upstream is for ${displayName(ref)}`, 'add one first: ggen-market upstream add')
   const { name, upstream } = shared
   const reserved = (await upstreams.list()).reserved as readonly NamePattern[]
-  const covering = reserved.filter((pattern) => covers(pattern, upstreamNameOf(ref)))
-  const wide = covering.find((pattern) => pattern.endsWith('*'))
-  if (wide !== undefined)
-    throw refused(
-      `${name} is reserved by ${wide}`,
-      `reserve your own packages by narrower names, then run: ggen-market upstream release '${wide}'`,
-    )
-  const { changed } = await access.change(signer, { action: 'unhidePackage', ref })
-  for (const packages of covering) await access.change(signer, { action: 'releaseNames', packages })
-  return { name, upstream, changed: changed || covering.length > 0 }
+  const exact = reserved.filter((pattern) => !pattern.endsWith('*') && covers(pattern, upstreamNameOf(ref)))
+  const { changed } = await access.change(signer, { action: 'unhidePackage', ref, merge })
+  for (const packages of exact) await access.change(signer, { action: 'releaseNames', packages })
+  if ((await upstreams.sharedNames([ref]))[0]?.isReserved)
+    throw refused(`${name} is still reserved by a prefix`, 'upgrade all nodes, and repeat this command')
+  return { name, upstream, changed: changed || exact.length > 0 }
 }
 
 function refused(message: string, help: string): MarketplaceError {
@@ -100,7 +111,9 @@ function refused(message: string, help: string): MarketplaceError {
 export async function warningsAboutUpstream(client: MarketplaceClient, upstream: string): Promise<string[]> {
   const all = await allEntries((page) => client.registry.listPackages(undefined, page))
   const shared = await client.upstreams.sharedNames(all.map(({ id }) => id))
-  return hidingWarnings(shared.filter((each) => each.upstream === upstream && each.isOwn && !each.isReserved))
+  return hidingWarnings(
+    shared.filter((each) => each.upstream === upstream && each.isOwn && !each.isReserved && !each.isMerged),
+  )
 }
 
 /** Returns warnings about names that are about to be reserved, although projects install them from an upstream. */

@@ -65,6 +65,7 @@ async function readPackage(
     ...(head.roleOwners.length > 0 && { roleOwners: head.roleOwners }),
     ...(head.indexAliases.length > 0 && { indexAliases: head.indexAliases }),
     ...(head.isUnhidden && { isUnhidden: true }),
+    ...(head.isMerged && { isMerged: true }),
     ...(head.restricted && { restricted: true }),
     ...(head.takenDownCrates.length > 0 && {
       takenDownCrates: head.takenDownCrates.map(takenDownCrateFromMessage),

@@ -11,6 +11,7 @@ import type {
   DescriptionQuery,
   Hold,
   UpstreamDescription,
+  VersionOrigin,
 } from '../../model/upstream-description.js'
 import type {
   CachedName,
@@ -107,6 +108,8 @@ export interface UpstreamPackage {
   readonly yanked: readonly KeptUpstreamVersion[]
   /** Such as `archived` (PEP 792). Absent if the package is active. */
   readonly status?: string | undefined
+  /** Set if this registry has own versions under the name, which installers get too. */
+  readonly hasOwnVersions?: true
   /** Whether the upstream did not answer. */
   readonly stale: boolean
   /** Set if the upstream failed, and says how. Then the document is its last one. Without a document, versions may be missing. */
@@ -126,6 +129,8 @@ export interface FetchedUpstreamVersion {
   readonly sizeBytes: number
   /** What people who install this should know, such as that the upstream has withdrawn it. */
   readonly notice: string | undefined
+  /** When the upstream published it, if it says so. */
+  readonly publishedAtMs?: number | undefined
   /** The archive itself, if it is small and has just been fetched. It is stored a moment later. */
   readonly archive: Uint8Array | undefined
 }
@@ -133,6 +138,7 @@ export interface FetchedUpstreamVersion {
 /** A large or slow file that a node is still fetching. */
 export interface PendingUpstreamFile {
   readonly isPending: true
+  readonly publishedAtMs?: number | undefined
   /** Undefined if the upstream does not say. */
   readonly sizeBytes: number | undefined
 }
@@ -257,6 +263,9 @@ export class UpstreamCalls {
         publishedAtMs: each.publishedAtMs || undefined,
         sizeBytes: each.sizeBytes || undefined,
         sha256: textOrAbsent(each.sha256) as Digest | undefined,
+        origin: textOrAbsent(each.origin) as VersionOrigin | undefined,
+        upstream: textOrAbsent(each.upstream),
+        isDatedByFirstSight: each.isDatedByFirstSight || undefined,
         hold: textOrAbsent(each.hold) as Hold | undefined,
         heldBy: textOrAbsent(each.heldBy),
         freeAtMs: each.freeAtMs || undefined,
@@ -305,6 +314,7 @@ export class UpstreamCalls {
       kept: kept.map(keptFromMessage),
       yanked: yanked.map(keptFromMessage),
       ...(status !== '' && { status }),
+      ...(found.hasOwnVersions && { hasOwnVersions: true }),
       withdrawn,
       stale,
       ...(failure !== '' && { failure }),
@@ -342,7 +352,11 @@ export class UpstreamCalls {
     const request = { protocol, name, version, minIndex, acceptsPending: true }
     const answer = await this.#patient('upstreams', 'fetchUpstreamVersion', request)
     return answer.isPending
-      ? { isPending: true, sizeBytes: answer.sizeBytes || undefined }
+      ? {
+          isPending: true,
+          sizeBytes: answer.sizeBytes || undefined,
+          publishedAtMs: answer.publishedAtMs || undefined,
+        }
       : fetchedFromMessage(answer)
   }
 
@@ -409,6 +423,7 @@ function fetchedFromMessage(answer: Received<'FetchUpstreamVersionResponse'>): F
     sha256: sha256 as Digest,
     sizeBytes,
     notice: textOrAbsent(notice),
+    publishedAtMs: answer.publishedAtMs || undefined,
     archive: archive.length === 0 ? undefined : archive,
   }
 }

@@ -31,6 +31,8 @@ interface Entry {
   sizeBytes: number
   /** Set if the registry has no such package. */
   absence?: PackageAbsent
+  /** Set once it is known that no upstream supplies versions of it. */
+  isOnlyOwn?: boolean
 }
 
 /** About what a cached absence occupies. */
@@ -80,7 +82,7 @@ export class PackageCache {
     const { accessIndex } = this.feed
     const sharing = async (found: PackageAnswer) => {
       const document = await build(found)
-      if (found.restricted) return document
+      if (found.restricted || found.isMerged) return document
       shared.put(found.historyId, kind, foldedKey(ref), { index: found.index, accessIndex }, document)
       return document
     }
@@ -122,17 +124,23 @@ export class PackageCache {
         throw isRestricted && error instanceof PackageAbsent ? notForAll() : error
       })
       if ((found.restricted === true) !== isRestricted) throw notForAll()
+      entry.isOnlyOwn = !found.isUnhidden && !found.isMerged
       return build(unlessUnhidden(found))
     }
-    const begin = async () => (isRestricted ? undefined : await elsewhere()) ?? makeForAll()
+    const begin = async () => {
+      const shared = isRestricted ? undefined : await elsewhere()
+      if (shared === undefined) return makeForAll()
+      entry.isOnlyOwn = true
+      return shared
+    }
     const known = entry.items.get(kind) as Promise<T> | undefined
     return { item: await orOwnCall(known ?? this.#fill(key, entry, kind, begin()), make), stale }
   }
 
-  /** Whether something about this package of the registry is cached for a caller. */
-  has(ref: PackageRef, caller: GatewayCaller): boolean {
+  /** Whether this is cached for a caller as a package that only this registry supplies. */
+  isOnlyOwn(ref: PackageRef, caller: GatewayCaller): boolean {
     const place = this.#place(ref, caller)
-    return place !== undefined && (this.#entries.peek(place.key)?.items.size ?? 0) > 0
+    return place !== undefined && this.#entries.peek(place.key)?.isOnlyOwn === true
   }
 
   /** Says which entry a caller shares with others. Undefined if its grant is outdated: then it shares none. */

@@ -21,7 +21,7 @@ let revision: string
 let refused: ErrorReason | undefined
 let upstreamCache: UpstreamCache
 let minIndexes: number[]
-const own = { index: 0 }
+const own = { index: 0, packagesIndex: 0 }
 const upstreams = {
   async find(_: string, name: string, known = '', minIndex = 0): Promise<UpstreamPackage | undefined> {
     minIndexes.push(minIndex)
@@ -101,7 +101,7 @@ test.each([true, false])(
   'a name is found on the side that has it (cached as an own package: %s)',
   async (isCached) => {
     const find = (own: () => Promise<string>, upstream: () => Promise<string>) =>
-      findOnEitherSide({ packages: { has: () => isCached }, clock }, anybody, parsePackageRef('web'), {
+      findOnEitherSide({ packages: { isOnlyOwn: () => isCached }, clock }, anybody, parsePackageRef('web'), {
         own,
         upstream,
       })
@@ -120,7 +120,7 @@ test.each([true, false])(
 )
 
 test('an upstream is not asked for a cached package of this registry', async () => {
-  const parts = { packages: { has: () => true }, clock }
+  const parts = { packages: { isOnlyOwn: () => true }, clock }
   const find = (own: () => Promise<string>) =>
     findOnEitherSide(parts, anybody, parsePackageRef('web'), { own, upstream: async () => 'foreign' })
   expect(await find(async () => 'own')).toBe('own')
@@ -142,13 +142,24 @@ test('if the question for an upstream takes long, only packages of the upstream 
     queueMicrotask(callback)
     return { cancel() {} }
   }
-  const parts = { packages: { has: () => false }, clock: { ...clock, after } }
+  let isOnlyOwn = false
+  const web = parsePackageRef('web')
+  const parts = { packages: { isOnlyOwn: () => isOnlyOwn }, clock: { ...clock, after } }
   let answer = (_: string) => {}
   const upstream = () =>
     new Promise<string>((resolve) => {
       answer = resolve
     })
-  expect(await findOnEitherSide(parts, anybody, undefined, { own: async () => 'own', upstream })).toBe('own')
+  const merged = async () => {
+    setImmediate(answer, 'both')
+    return 'own'
+  }
+  expect(await findOnEitherSide(parts, anybody, web, { own: merged, upstream })).toBe('both')
+  const own = async () => {
+    isOnlyOwn = true
+    return 'own'
+  }
+  expect(await findOnEitherSide(parts, anybody, web, { own, upstream })).toBe('own')
   const absent = async () => {
     setImmediate(answer, 'foreign')
     throw new PackageAbsent({ reason: 'PACKAGE_NOT_FOUND', message: 'absent', help: '' })

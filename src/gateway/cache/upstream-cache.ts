@@ -5,14 +5,19 @@ import type {
   UpstreamPackage,
 } from '../../client/calls/upstream-calls.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
-import { assert } from '../../model/assert.js'
+import type { PackageAnswer } from '../../interface/registry.js'
+import { defined } from '../../model/assert.js'
 import { hasReason } from '../../model/error.js'
+import type { PackageManager } from '../../model/format.js'
+import { FORMATS } from '../../model/format.js'
 import type { PackageRef } from '../../model/package-id.js'
+import { parsePackageRef } from '../../model/package-id.js'
 import type { UpstreamProtocol } from '../../model/upstream-package.js'
 import type { Clock, Timer } from '../../runtime/clock.js'
 import { entriesAtMost } from '../../runtime/lru-limit.js'
 import type { GatewayCaller } from '../callers.js'
-import { orOwnCall } from '../gateway-error.js'
+import { notFound, orOwnCall } from '../gateway-error.js'
+import { whyIncomplete } from '../index-entries.js'
 import type { Archive } from '../package-file.js'
 import type { PendingArchive } from '../pending-archive.js'
 import type { ArchiveCache } from './archive-cache.js'
@@ -38,7 +43,12 @@ interface CacheEntry {
   readonly item: Cached
   readonly stale: boolean
   readonly incomplete: string | undefined
+  /** Set if it has own versions too. It is then valid only until a package changes after this log index. */
+  readonly packagesIndex: number | undefined
 }
+
+/** Makes something of a listing. @param hosted the package of this registry, if the name has versions on both sides */
+type Build<T> = (found: UpstreamPackage, hosted: PackageAnswer | undefined) => Promise<T>
 
 type FetchAnswer = Omit<FetchedUpstreamVersion, 'archive'> | PendingUpstreamFile
 
@@ -57,7 +67,7 @@ export class UpstreamCache {
     private readonly clock: Clock,
     bytesMax: number,
     private readonly archives: Pick<ArchiveCache, 'put'>,
-    private readonly own: Pick<ChangeFeed, 'index'>,
+    private readonly own: Pick<ChangeFeed, 'index' | 'packagesIndex'>,
   ) {
     this.#entries = new LRUCache({ maxSize: bytesMax, sizeCalculation: ({ item }) => item.sizeBytes || 1 })
   }
@@ -71,14 +81,11 @@ export class UpstreamCache {
     kind: string,
     { protocol, name }: UpstreamPackageName,
     { client }: GatewayCaller,
-    build: (found: UpstreamPackage) => Promise<T>,
+    build: Build<T>,
   ): Promise<Found<T>> {
     const key = `${protocol} ${kind} ${name}`
-    // A node that is behind could take a name of this registry for one of the upstream.
-    const minIndex = this.own.index
-    const question = `${key} ${minIndex}`
-    const load = () =>
-      this.#load(key, (revision) => client.upstreams.find(protocol, name, revision, minIndex), build)
+    const question = `${key} ${this.own.index}`
+    const load = () => this.#load(key, { protocol, name }, client, build)
     const shared = this.#loading.get(question)
     const loading = shared === undefined ? load() : orOwnCall(shared, load)
     if (shared === undefined) {
@@ -130,6 +137,7 @@ export class UpstreamCache {
     if (!('isPending' in found)) return { ...found, stale: true, refetch }
     return {
       sizeBytes: found.sizeBytes,
+      publishedAtMs: found.publishedAtMs,
       download: () => upstreams.download(...id, this.own.index),
       whole: async () => ({
         ...this.#keep(await upstreams.fetch(...id, this.own.index)),
@@ -160,29 +168,39 @@ export class UpstreamCache {
 
   async #load(
     key: string,
-    ask: (revision: string | undefined) => Promise<UpstreamPackage | undefined>,
-    build: (found: UpstreamPackage) => Promise<Cached>,
+    of: UpstreamPackageName,
+    client: MarketplaceClient,
+    build: Build<Cached>,
   ): Promise<CacheEntry> {
-    const known = this.#entries.get(key)
-    const found = await ask(known?.revision)
-    const entry = found === undefined ? known : await entryOf(found, build)
-    assert(entry !== undefined, () => `${key} is unchanged, although no revision was named`)
+    // A node that is behind could take a name of this registry for one of the upstream.
+    const { index: minIndex, packagesIndex } = this.own
+    const cached = this.#entries.get(key)
+    const known = (cached?.packagesIndex ?? packagesIndex) === packagesIndex ? cached : undefined
+    const found = await client.upstreams.find(of.protocol, of.name, known?.revision, minIndex)
+    if (found === undefined) return defined(known, `the entry whose revision was named for ${key}`)
+    const hosted = found.hasOwnVersions && (await hostedPackage(client, of, minIndex))
+    const entry = {
+      revision: found.revision,
+      stale: found.stale,
+      incomplete: whyIncomplete(found),
+      packagesIndex: hosted && packagesIndex,
+      item: await build(found, hosted),
+    }
     this.#entries.set(key, entry)
     return entry
   }
 }
 
-async function entryOf(
-  found: UpstreamPackage,
-  build: (found: UpstreamPackage) => Promise<Cached>,
-): Promise<CacheEntry> {
-  const { revision, stale } = found
-  return { revision, stale, incomplete: whyIncomplete(found), item: await build(found) }
-}
-
-/** Says why only the cached versions are known; undefined if the list is whole. */
-export function whyIncomplete({ document, failure }: UpstreamPackage): string | undefined {
-  return document === undefined ? failure : undefined
+/** Reads the own side of a name that has two. @throws PACKAGE_NOT_FOUND if it no longer has: all callers share what is made of it */
+async function hostedPackage(
+  client: MarketplaceClient,
+  { protocol, name }: UpstreamPackageName,
+  minIndex: number,
+): Promise<PackageAnswer> {
+  const ref = parsePackageRef(FORMATS[protocol as PackageManager].qualifiedName(name))
+  const found = await client.registry.getPackage(ref, { consistency: 'stale', minIndex, npmManifests: true })
+  if (found.isMerged) return found
+  throw notFound(`${name} no longer has versions of an upstream`, 'try again')
 }
 
 /** The two places where a package can be. */
@@ -197,20 +215,22 @@ interface Sides<T> {
  * @param sides may both run, and `own` twice, so they must not begin the answer
  */
 export async function findOnEitherSide<T>(
-  { packages, clock }: { readonly packages: Pick<PackageCache, 'has'>; readonly clock: Clock },
+  { packages, clock }: { readonly packages: Pick<PackageCache, 'isOnlyOwn'>; readonly clock: Clock },
   caller: GatewayCaller,
   ref: PackageRef | undefined,
   { own, upstream }: Sides<T>,
 ): Promise<T> {
   const askUpstream = async () => upstream()
+  const isOnlyOwn = () => ref !== undefined && packages.isOnlyOwn(ref, caller)
   // An install names hundreds of packages that this registry does not have. So the upstream comes first, unless the package is cached as an own one.
-  // That is safe: nodes never ask outside for a name that belongs here.
-  const asked = ref !== undefined && packages.has(ref, caller) ? undefined : askUpstream()
+  // That is safe: nodes never ask outside for a name or a version that belongs here.
+  const asked = isOnlyOwn() ? undefined : askUpstream()
   if (asked !== undefined) {
     let timer: Timer | undefined
-    // A hedged request. If it fails, the upstream's answer decides.
+    // A hedged request. If it fails, or the name has versions on both sides, the upstream's answer decides.
     const hedge = new Promise<T>((resolve) => {
-      timer = clock.after(UPSTREAM_FIRST_MS, () => own().then(resolve, () => {}))
+      const takeIfOnlyOwn = (found: T) => isOnlyOwn() && resolve(found)
+      timer = clock.after(UPSTREAM_FIRST_MS, () => own().then(takeIfOnlyOwn, () => {}))
     })
     try {
       return await Promise.race([asked, hedge])

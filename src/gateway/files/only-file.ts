@@ -21,7 +21,9 @@ const ENTRY_BYTES = 500
 const MANIFESTS_BYTES_MAX = 16 * 1024 * 1024
 
 /** A version of this registry, and its file. */
-export interface OnlyFile extends Archive, Pick<PackageVersion, 'yanked' | 'deprecated' | 'publishedAtMs'> {
+export interface OnlyFile
+  extends Omit<Archive, 'publishedAtMs'>,
+    Pick<PackageVersion, 'yanked' | 'deprecated' | 'publishedAtMs'> {
   readonly name: string
   readonly version: Version
 }

@@ -108,13 +108,15 @@ function takenDownOf(
 function movedOf(
   { upstreams }: StateView,
   ref: PackageRef,
-): Pick<PackageHead, 'indexAliases' | 'isUnhidden'> {
+): Pick<PackageHead, 'indexAliases' | 'isUnhidden' | 'isMerged'> {
   const indexAliases = CARGO.hasName(ref)
     ? [...new Set([...upstreams.indexAliases(), ...upstreams.indexAliases(ref)])]
     : []
+  const unhiding = upstreams.unhiding(ref)
   return {
     ...(indexAliases.length > 0 && { indexAliases }),
-    ...(upstreams.isUnhidden(ref) && { isUnhidden: true }),
+    ...(unhiding === 'upstream' && { isUnhidden: true }),
+    ...(unhiding === 'merged' && { isMerged: true }),
   }
 }
 

@@ -9,7 +9,7 @@ import type { StateView } from '../../state/state-view.js'
 import { findInGroup, type GroupQuestion } from '../../upstream/group-documents.js'
 import type { RegistryContext } from '../context.js'
 import { mayAskFor } from '../upstream/private-names.js'
-import { ownPackageNamed } from '../upstream/upstream-names.js'
+import { ownPackageNamed, unhidingFor } from '../upstream/upstream-names.js'
 import { routeIn, sourcesIn } from '../upstream/upstream-route.js'
 import type { WantedPackage } from '../upstream/wanted-packages.js'
 
@@ -55,7 +55,10 @@ export async function findYoung(
     const own = ownPackageNamed(view, wanted)
     if (own !== undefined) {
       const offered = own.versions.filter(({ yanked, unpublished }) => !yanked && !unpublished)
-      if (!hasOldEnough(offered, wanted, days, nowMs)) young.push(tooYoung(wanted, days))
+      if (hasOldEnough(offered, wanted, days, nowMs)) continue
+    }
+    if (own !== undefined && unhidingFor(view, wanted) !== 'merged') {
+      young.push(tooYoung(wanted, days))
       continue
     }
     if (!isUpstreamPackageName(wanted.protocol, wanted.name) || !mayAskFor(view, wanted)) {

@@ -10,7 +10,7 @@ import { LeaderTask } from '../../runtime/leader-task.js'
 import type { Runtime } from '../../runtime/runtime.js'
 import type { StateView } from '../../state/state-view.js'
 import type { StoredUpstream } from '../../state/upstream/upstream-settings.js'
-import { documentNameOf, UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
+import { formatSubject, subjectOf, UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
 import type { UpstreamDocuments, UpstreamResponse } from '../../upstream/upstream-documents.js'
 import { UpstreamFailure } from '../../upstream/upstream-failure.js'
 import { bytesOf, type CacheEntry, cacheEntries, exceeds } from './cache-usage.js'
@@ -204,19 +204,23 @@ export class Evictor implements AsyncDisposable {
         (found) => (typeof found === 'string' ? found : 'same'),
         (failure: unknown) => ({ failure }),
       )
-    const document = documentNameOf({ protocol: upstream.protocol, name, version })
-    const key = `${upstream.upstream} ${document}`
+    const subject = subjectOf({ protocol: upstream.protocol, name, version })
+    const key = `${upstream.upstream} ${formatSubject(subject)}`
     const answer =
-      batch.answers.get(key) ?? (await this.parts.upstreamDocuments.find(upstream, document, { isNew: true }))
+      batch.answers.get(key) ?? (await this.parts.upstreamDocuments.find(upstream, subject, { isNew: true }))
     batch.answers.set(key, answer)
     if (answer.kind === 'away') return { failure: answer.error }
     if (answer.kind === 'absent') return answer.isDoubtful ? 'doubtful' : 'absent'
     if (answer.staleBecause !== undefined) return { failure: answer.staleBecause }
     const offered = answer.versions.find((each) => each.version === version)
     // The path has another content now, so no client can ask for this one.
-    if (offered === undefined && fileFormatNamed(upstream.protocol)?.identifiedBy === 'path') return 'same'
+    const mayChange =
+      fileFormatNamed(upstream.protocol)?.identifiedBy === 'path' || answer.versions[0]?.alias !== undefined
+    if (offered === undefined && mayChange) return 'same'
     if (offered === undefined) return 'absent'
-    return offered.hash === UPSTREAM_ADAPTERS[upstream.protocol].hashIn(manifest) ? 'same' : 'other'
+    return offered.hash === UPSTREAM_ADAPTERS[upstream.protocol].entryOf({ name, version, manifest }).hash
+      ? 'same'
+      : 'other'
   }
 
   #unlessStopped<T>(ask: () => Promise<T>): Promise<T | undefined> {

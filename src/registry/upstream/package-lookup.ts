@@ -4,24 +4,27 @@ import type { PackageAdvisory } from '../../model/advisory.js'
 import { MarketplaceError } from '../../model/error.js'
 import { FORMATS, type PackageManager } from '../../model/format.js'
 import { newRequestId } from '../../model/request-id.js'
-import { QUARANTINED, releaseOf, type UpstreamVersionId } from '../../model/upstream-package.js'
+import { datingFileOf, QUARANTINED, releaseOf, type UpstreamVersionId } from '../../model/upstream-package.js'
 import type { StateView } from '../../state/state-view.js'
 import type { StoredVersion } from '../../state/upstream/cached-versions.js'
 import type { StoredRule } from '../../state/upstream/upstream-settings.js'
-import type { GroupQuestion } from '../../upstream/group-documents.js'
+import type { GroupQuestion, Supply } from '../../upstream/group-documents.js'
 import {
   type CachedSource,
   findInGroup,
   type GroupResponse,
   type QuarantineStatus,
 } from '../../upstream/group-documents.js'
-import { documentNameOf, looksUpFiles, UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
-import type { OfferedVersion } from '../../upstream/upstream-document.js'
+import type { Subject } from '../../upstream/upstream-adapters.js'
+import { looksUpFiles, subjectOf, UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
+import type { OfferedVersion, UpstreamEntry } from '../../upstream/upstream-document.js'
 import type { FindOptions, UpstreamResponse } from '../../upstream/upstream-documents.js'
-import { isMalware, type Verdict, verdictOn } from '../../upstream/upstream-rules.js'
+import { isMalware } from '../../upstream/upstream-rules.js'
 import type { RegistryContext } from '../context.js'
+import { findFileSupplier } from './file-supplier.js'
 import { cachedParentOf, hasPrivateNamesBelow, isProbe, wasCached } from './nested-names.js'
 import { privateNameIn } from './private-names.js'
+import { unhidingFor } from './upstream-names.js'
 import {
   nameIsAbovePrivate,
   nameIsInCached,
@@ -33,7 +36,7 @@ import { routeIn, routeOfFile, type StoredRoute, sourcesIn } from './upstream-ro
 
 export type LookupContext = Pick<
   RegistryContext,
-  'state' | 'upstreamDocuments' | 'clock' | 'random' | 'logger'
+  'state' | 'upstreamClient' | 'upstreamDocuments' | 'clock' | 'random' | 'logger'
 >
 
 export type UpstreamPackageId = Omit<UpstreamVersionId, 'version'>
@@ -114,7 +117,7 @@ export class PackageLookup {
       read(view),
     ])
     const covering = settings.rules.filter(({ packages }) => covers(packages, of))
-    const isBeside = UPSTREAM_ADAPTERS[of.protocol].contents?.licenseBeside !== undefined
+    const isBeside = UPSTREAM_ADAPTERS[of.protocol].licenseOf !== undefined
     const licenseRules = covering.filter(({ demand }) => isBeside && demand.kind === 'licenses')
     const rules = covering.filter((rule) => !licenseRules.includes(rule))
     const route = routeIn(view, of, settings.upstreams)
@@ -159,29 +162,18 @@ export class PackageLookup {
     return { settings: withQuarantines(settings, [...quarantines]), outcome }
   }
 
-  /** Returns the last answer of the first upstream that had the name, however old, and asks nobody. */
-  peek({ upstreams }: StoredRoute<PackageManager>, { name }: UpstreamPackageId): GroupResponse | undefined {
+  /** Returns the last answers of the upstreams, however old, and asks nobody. Of merged lists, it has all entries and the first document. */
+  peek({ upstreams, isMerged }: StoredRoute<PackageManager>, subject: Subject): GroupResponse | undefined {
+    const supplies: (Supply & UpstreamResponse & { readonly kind: 'document' })[] = []
+    let last: UpstreamResponse | undefined
     for (const upstream of upstreams) {
-      const answer = this.context.upstreamDocuments.peek(upstream, name)
-      if (answer?.kind === 'document') return { ...answer, supplies: [{ ...answer, upstream }] }
-      if (answer === undefined || saysQuarantined(answer) || upstream === upstreams.at(-1))
-        return answer && { ...answer, supplies: [] }
+      last = this.context.upstreamDocuments.peek(upstream, subject)
+      if (last?.kind === 'document') supplies.push({ ...last, upstream })
+      if (last === undefined || saysQuarantined(last) || (supplies.length > 0 && !isMerged)) break
     }
-    return undefined
-  }
-
-  /** A crate says its license only in its archive. Until that is here, no rule for licenses holds it back. */
-  evaluateOffer(
-    { rules, malware }: PackageSettings,
-    of: UpstreamPackageId,
-    offered: OfferedVersion,
-    isKept: boolean,
-    atMs = this.context.clock.wallMs(),
-  ): Verdict {
-    const isKnown =
-      UPSTREAM_ADAPTERS[of.protocol].licenseIn === 'document' || isKept || offered.license !== undefined
-    const applying = isKnown ? rules : rules.filter(({ demand }) => demand.kind !== 'licenses')
-    return verdictOn(applying, of, offered, atMs, malware)
+    const [first] = supplies
+    if (first === undefined) return last && { ...last, supplies: [] }
+    return { ...first, supplies, versions: supplies.toReversed().flatMap(({ versions }) => versions) }
   }
 
   /** Advisories spell a name as the upstream does, while cargo asks for `Inflector` as `inflector`. Adds the malware under those spellings. */
@@ -190,10 +182,13 @@ export class PackageLookup {
     { protocol, name }: UpstreamPackageId,
     versions: readonly (StoredVersion | OfferedVersion)[],
   ): Promise<PackageSettings> {
-    const { spellingIn } = UPSTREAM_ADAPTERS[protocol]
-    if (spellingIn === undefined) return settings
+    const { files, canonicalName } = FORMATS[protocol]
+    // Formats with files store advisories by the normal form of a name.
+    const hasSpellings = files === undefined && canonicalName('A') !== 'A'
+    if (!hasSpellings) return settings
+    const { entryOf } = UPSTREAM_ADAPTERS[protocol]
     const spellings = new Set(
-      versions.map((each) => ('manifest' in each ? spellingIn(each.manifest) : each.spelling) ?? name),
+      versions.map((each) => ('manifest' in each ? entryOf(each) : each).spelling ?? name),
     )
     spellings.delete(name)
     if (spellings.size === 0) return settings
@@ -230,7 +225,9 @@ export class PackageLookup {
     const openView = () => this.context.state.view({ consistency: 'stale', minIndex: index })
     {
       await using view = await openView()
-      const isPublic = async () => this.#hasDatingFile(of, route) || (await wasCached(view, of))
+      const unhiding = () => unhidingFor(view, { ...of, name: FORMATS[of.protocol].canonicalName(of.name) })
+      const isPublic = async () =>
+        unhiding() !== undefined || this.#hasDatingFile(of, route) || (await wasCached(view, of))
       if ((await hasPrivateNamesBelow(view, of)) && !(await isPublic())) throw nameIsAbovePrivate(of)
     }
     const found = await this.#find(of, route, { ...options, hasFallback: true })
@@ -243,12 +240,12 @@ export class PackageLookup {
 
   /** Whether an upstream has just sent the file that dates another one. It is stored only a moment later. */
   #hasDatingFile(of: UpstreamPackageId | UpstreamVersionId, route: StoredRoute<PackageManager>): boolean {
-    const version = 'version' in of ? UPSTREAM_ADAPTERS[of.protocol].datingFileOf?.(of.version) : undefined
+    const version = 'version' in of ? datingFileOf(of) : undefined
     if (version === undefined) return false
-    return this.peek(route, { ...of, name: documentNameOf({ ...of, version }) })?.kind === 'document'
+    return this.peek(route, subjectOf({ ...of, version }))?.kind === 'document'
   }
 
-  /** Asks for the document of a package, or for that of one file. All files of a version come from the same upstream. */
+  /** Asks for the document of a package, or for the entry of one file. */
   async #find(
     of: UpstreamPackageId | UpstreamVersionId,
     route: StoredRoute<PackageManager>,
@@ -256,14 +253,18 @@ export class PackageLookup {
   ): ReturnType<typeof findInGroup> {
     const documents = this.context.upstreamDocuments
     const ofPackage = { name: of.name, route, sources: await this.#sources(route, of) }
-    if (!('version' in of) || !looksUpFiles(of.protocol)) return this.#findPackage(of, ofPackage, options)
+    if (!('version' in of) || !looksUpFiles(of.protocol)) return findInGroup(documents, ofPackage, options)
+    if (route.isByFile) {
+      const question = { id: of, upstreams: route.upstreams, cached: await this.#cachedFiles(route, of) }
+      return { ...(await findFileSupplier(this.context, question, options)), statuses: [] }
+    }
     const findFile = (upstreams: GroupQuestion['route']['upstreams'], sources: readonly CachedSource[]) =>
       findInGroup(
         documents,
-        { name: documentNameOf(of), route: { upstreams, isMerged: false }, sources },
+        { name: of.name, file: of.version, route: { upstreams, isMerged: false }, sources },
         options,
       )
-    if (route.isByVersion || route.isMerged || route.upstreams.length === 1) {
+    if (route.isMerged || route.upstreams.length === 1) {
       const sources = ofPackage.sources.filter(
         ({ version }) => releaseOf({ ...of, version }) === releaseOf(of),
       )
@@ -276,25 +277,18 @@ export class PackageLookup {
     return findFile(suppliers.length > 0 ? suppliers : route.upstreams, ofPackage.sources)
   }
 
-  async #findPackage(
-    { protocol }: UpstreamPackageId,
-    question: GroupQuestion,
-    options: FindOptions,
-  ): ReturnType<typeof findInGroup> {
-    const { name, route } = question
-    const documents = this.context.upstreamDocuments
-    const first = await findInGroup(documents, question, options)
-    const hasMore = first.kind === 'document' && route.isByVersion && route.upstreams.length > 1
-    if (!hasMore || !UPSTREAM_ADAPTERS[protocol].isAlwaysMerged?.(name, first.versions)) return first
-    const all = await findInGroup(documents, { ...question, route: { ...route, isMerged: true } }, options)
-    return all.kind === 'document' ? all : first
+  /** Returns the files of one version. Only a route with a choice needs them. */
+  async #cachedFiles(route: StoredRoute<PackageManager>, id: UpstreamVersionId): Promise<StoredVersion[]> {
+    if (route.upstreams.length === 1) return []
+    await using view = await this.context.state.view({ consistency: 'stale' })
+    return view.upstreams.files(id).flatMap((file) => view.upstreams.version(file) ?? [])
   }
 
   async #sources(
     route: StoredRoute<PackageManager>,
     of: UpstreamPackageId,
   ): Promise<readonly CachedSource[]> {
-    if (route.upstreams.length === 1) return []
+    if (route.upstreams.length === 1 || route.isByFile) return []
     await using view = await this.context.state.view({ consistency: 'stale' })
     return await sourcesIn(view, of, route)
   }
@@ -328,9 +322,9 @@ function malwareOf(view: StateView, { protocol, name }: UpstreamPackageId): Pack
   return ecosystem === undefined ? [] : view.advisories.of({ ecosystem, name }).filter(isMalware)
 }
 
-const versionMaps = new WeakMap<object, ReadonlyMap<string, OfferedVersion>>()
+const versionMaps = new WeakMap<object, ReadonlyMap<string, UpstreamEntry>>()
 
-export function versionsOf(outcome: UpstreamResponse): ReadonlyMap<string, OfferedVersion> {
+export function versionsOf(outcome: UpstreamResponse): ReadonlyMap<string, UpstreamEntry> {
   if (outcome.kind !== 'document') return new Map()
   const { versions } = outcome
   const map = versionMaps.get(versions) ?? new Map(versions.map((each) => [each.version, each]))

@@ -1,15 +1,24 @@
 // The one check that comes before every request to an upstream, in every format.
+
 import { scopesOf } from '../../access/name-scopes.js'
 import { allRestricted, type LinkSettings } from '../../access/people/namespace-links.js'
 import type { NamePattern } from '../../access/upstream/upstream.js'
 import { isReserved, upstreamFor } from '../../access/upstream/upstream-names.js'
 import { FORMATS, fileFormatNamed } from '../../model/format.js'
-import { isOfPackage, type UpstreamNamed } from '../../model/upstream-package.js'
+import type { UpstreamVersionId } from '../../model/upstream-package.js'
+import {
+  isOfPackage,
+  releaseIdentity,
+  type UpstreamNamed,
+  upstreamVersionsOf,
+} from '../../model/upstream-package.js'
+import type { Version } from '../../model/version.js'
 import type { StateView } from '../../state/state-view.js'
 import { scopeOfUpstreamName } from '../../state/upstream/stored-upstreams.js'
 import type { UpstreamSettings } from '../../state/upstream/upstream-settings.js'
+import type { HostedVersion } from './listing.js'
 import { parentsOf } from './nested-names.js'
-import { isOwnName } from './upstream-names.js'
+import { isOwnName, ownPackageNamed, unhidingFor } from './upstream-names.js'
 
 /** A request for the document of a package. With `version`, it is for that archive or file. */
 type Request = UpstreamNamed & { readonly version?: string }
@@ -35,8 +44,14 @@ export function privateNameIn(
   const { protocol } = of
   const readings = protocol === 'oci' ? undefined : FORMATS[protocol].namesInRequest?.(of.name, of.version)
   const names = readings ?? [of.name]
+  const [first = of.name] = names
+  const isUnhidden = () => protocol !== 'oci' && unhidingFor(view, { protocol, name: first }) !== undefined
   for (const name of names) {
-    const why = whyPrivate(view, { protocol, name }, reserved)
+    let why = whyPrivate(view, { protocol, name }, reserved)
+    if (why !== undefined && isUnhidden()) {
+      why = whyPrivate(view, { protocol, name }, [])
+      if (why === 'hosted' && name === first && !isOwnRelease(view, of)) continue
+    }
     if (why !== undefined) return { why, name: of.name }
   }
   const supplierOf = (name: string) => upstreamFor(upstreams, protocol, name)?.upstream
@@ -44,9 +59,31 @@ export function privateNameIn(
     const why = whyPrivate(view, parent, reserved)
     // A publisher must not take away the names below its package that an admin has given to an upstream.
     if (why === 'hosted' && supplierOf(of.name) !== supplierOf(parent.name)) continue
-    if (why !== undefined) return { why, name: parent.name }
+    if (why === 'restricted' || (why !== undefined && !isUnhidden())) return { why, name: parent.name }
   }
   return undefined
+}
+
+/** Returns the own versions that installers get beside those of the upstream. Call it only for a name that upstreams may be asked for. */
+export function ownVersionsBeside(
+  view: StateView,
+  of: Omit<UpstreamVersionId, 'version'>,
+): readonly HostedVersion[] {
+  const scheme = upstreamVersionsOf(of)
+  const name = FORMATS[of.protocol].canonicalName(of.name)
+  const versions = ownPackageNamed(view, { protocol: of.protocol, name })?.versions ?? []
+  return versions.map((each) => ({ ...each, version: scheme.snapshotOf?.(each.version) ?? each.version }))
+}
+
+/** Whether a request is about a version that this registry has, or has had. */
+function isOwnRelease(view: StateView, of: Request): boolean {
+  if (!isOfPackage(of)) return true
+  // The name of a document about one version ends with that version.
+  const inName = of.name.slice(FORMATS[of.protocol].canonicalName(of.name).length + 1)
+  const own = ownVersionsBeside(view, of)
+  if (of.version === undefined) return own.some(({ version }) => version === inName)
+  const release = releaseIdentity({ ...of, version: of.version })
+  return own.some(({ version }) => upstreamVersionsOf(of).identity(version as Version) === release)
 }
 
 /** Prefixes are compared without case. Even if case counts in a format, `com.Acme:payroll` gives `com.acme:payroll` away. */

@@ -4,11 +4,12 @@ import type { StoredUpstream } from '../../state/upstream/upstream-settings.js'
 import { type ProbeResult, probeUpstream } from '../../upstream/upstream-probe.js'
 import type { RegistryContext } from '../context.js'
 
-type Context = Pick<RegistryContext, 'state' | 'upstreamClient'>
+type Context = Pick<RegistryContext, 'state' | 'upstreamClient' | 'clock' | 'content'>
 
 /** Tries an upstream that an admin has set, so no caller can choose the address. @throws INVALID_ARGUMENT, NO_QUORUM */
 export async function tryUpstream(context: Context, name: string): Promise<ProbeResult> {
-  return probeUpstream(context.upstreamClient, await upstreamNamed(context, name))
+  const { upstreamClient: client, clock, content } = context
+  return probeUpstream({ client, clock, content }, await upstreamNamed(context, name))
 }
 
 async function upstreamNamed({ state }: Context, name: string): Promise<StoredUpstream> {

@@ -3,19 +3,25 @@ import { LRUCache } from 'lru-cache'
 import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError, undefinedOn } from '../../model/error.js'
 import { FORMATS } from '../../model/format.js'
-import { containerOf, releaseOf, type UpstreamVersionId } from '../../model/upstream-package.js'
+import { containerOf, datingFileOf, releaseOf, type UpstreamVersionId } from '../../model/upstream-package.js'
 import { upstreamSender } from '../../runtime/content/content-reader.js'
 import { entriesAtMost } from '../../runtime/lru-limit.js'
 import type { StateView } from '../../state/state-view.js'
 import type { StoredVersion } from '../../state/upstream/cached-versions.js'
+import type { DocumentRequests } from '../../upstream/document-requests.js'
+import type { GroupResponse } from '../../upstream/group-documents.js'
+import type { FileId } from '../../upstream/upstream-adapter.js'
 import { looksUpFiles, UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
-import type { OfferedVersion } from '../../upstream/upstream-document.js'
+import type { OfferedVersion, UpstreamEntry } from '../../upstream/upstream-document.js'
 import { UpstreamFailure } from '../../upstream/upstream-failure.js'
-import { UPSTREAM_READERS } from '../../upstream/upstream-readers.js'
 import { verdictOn } from '../../upstream/upstream-rules.js'
 import type { RegistryContext } from '../context.js'
 import { tryCatchUp } from '../read-view.js'
 import { storedFileOf } from './cached-contents.js'
+import { pinnedHashOf } from './checksum-override.js'
+import { manifestFileOf } from './file-supplier.js'
+import { evaluateOffer } from './listing.js'
+import type { Offer } from './package-job.js'
 import { packageJob } from './package-job.js'
 import {
   isQuarantined,
@@ -38,7 +44,11 @@ const LICENSES_MAX = 20_000
 /** A version whose archive is here. */
 export interface FetchedVersion extends Received {
   readonly notice?: string | undefined
+  readonly publishedAtMs?: number | undefined
 }
+
+/** A file that is here, or on its way. */
+type Begun = FetchedVersion | (Pending<FetchedVersion> & Pick<FetchedVersion, 'publishedAtMs'>)
 
 /** The archives of other registries' packages, as far as the rules allow them. What is cached can be installed with the upstream gone. */
 export class UpstreamFiles {
@@ -51,34 +61,36 @@ export class UpstreamFiles {
   }
 
   /** Waits for the whole archive. @throws as {@link begin} */
-  async fetch(id: UpstreamVersionId, minIndex = 0): Promise<FetchedVersion> {
-    const found = await this.begin(id, minIndex)
+  async fetch(id: UpstreamVersionId, minIndex = 0, caller?: string): Promise<FetchedVersion> {
+    const found = await this.begin(id, minIndex, caller)
     return isPending<FetchedVersion>(found) ? found.finished() : found
   }
 
   /** As {@link fetch}, and waits until a majority has the archive. */
-  async store(id: UpstreamVersionId, minIndex = 0): Promise<FetchedVersion> {
-    const { archive: _, ...fetched } = await this.fetch(id, minIndex)
+  async store(id: UpstreamVersionId, minIndex = 0, caller?: string): Promise<FetchedVersion> {
+    const { archive: _, ...fetched } = await this.fetch(id, minIndex, caller)
     await this.context.upstreamFetches.stored(id)
     return fetched
   }
 
   /**
    * Checks all rules that need no archive, and begins to fetch one that is not cached.
+   * @param caller whose share of the downloads it uses
    * @throws PACKAGE_NOT_FOUND, VERSION_NOT_FOUND, UPSTREAM_REFUSED, UPSTREAM_FAILED, HASH_MISMATCH, NO_QUORUM, DISK_FULL, INDEX_NOT_REACHED
    */
-  async begin(id: UpstreamVersionId, minIndex = 0): Promise<FetchedVersion | Pending<FetchedVersion>> {
+  async begin(id: UpstreamVersionId, minIndex = 0, caller?: string): Promise<Begun> {
     const container = containerOf(id)
-    if (container === undefined) return this.#begin(id, minIndex)
+    if (container === undefined) return this.#begin(id, minIndex, caller)
     // A metadata file that was announced must exist, also if the upstream is gone, has lost it or fails on it.
     const read = async (view: StateView) => [id, container].map((each) => view.upstreams.version(each))
     const { kept } = await this.#lookup.look(id, read, minIndex)
     const [own, around] = kept.map((each) => !each?.evicted && each)
-    const copied = !own && around ? await this.#copyOut(container, minIndex, around.manifest) : undefined
+    const copied =
+      !own && around ? await this.#copyOut(container, minIndex, caller, around.manifest) : undefined
     if (copied !== undefined) return copied
-    return this.#begin(id, minIndex).catch(async (error: unknown) => {
+    return this.#begin(id, minIndex, caller).catch(async (error: unknown) => {
       const isLost = error instanceof UpstreamFailure && ['unusable', 'serverError'].includes(error.kind)
-      return (isLost && (await this.#copyOut(container, minIndex))) || Promise.reject(error)
+      return (isLost && (await this.#copyOut(container, minIndex, caller))) || Promise.reject(error)
     })
   }
 
@@ -86,11 +98,12 @@ export class UpstreamFiles {
   async #copyOut(
     id: UpstreamVersionId,
     minIndex: number,
+    caller: string | undefined,
     manifest?: string,
   ): Promise<FetchedVersion | undefined> {
-    const file = storedFileOf(this.context.blobs, await this.fetch(id, minIndex))
-    if (UPSTREAM_ADAPTERS[id.protocol].contents?.copyOut === undefined) return undefined
-    const reader = UPSTREAM_READERS[`${id.protocol}.copyOut`]
+    const file = storedFileOf(this.context.blobs, await this.fetch(id, minIndex, caller))
+    const reader = UPSTREAM_ADAPTERS[id.protocol].copyOut
+    if (reader === undefined) return undefined
     const archive = await this.context.content.run(
       upstreamSender(id.protocol),
       reader,
@@ -101,7 +114,7 @@ export class UpstreamFiles {
     return archive && { sha256: hash('sha256', archive) as Digest, sizeBytes: archive.length, archive }
   }
 
-  async #begin(id: UpstreamVersionId, minIndex: number): Promise<FetchedVersion | Pending<FetchedVersion>> {
+  async #begin(id: UpstreamVersionId, minIndex: number, caller: string | undefined): Promise<Begun> {
     const lookup = this.#lookup
     const { settings: stored, kept } = await lookup.look(
       id,
@@ -124,46 +137,86 @@ export class UpstreamFiles {
     )
       asked = await lookup.ask(asked.settings, id, { isNew: true })
     const { settings, outcome } = asked
-    const listed = versionsOf(outcome).get(id.version)
+    const content = outcome.kind === 'document' ? outcome.versions[0] : undefined
+    const listed = content?.alias === id.version ? content : versionsOf(outcome).get(id.version)
     const supply = supplyOf(outcome, id.version)
-    if (listed === undefined || supply === undefined) {
-      const newest = await this.#newest(id)
-      if (newest !== undefined && !newest.evicted) return this.#use(settings, newest)
-      if (isQuarantined(settings)) refuseIfBlocked(id, lookup.evaluateOffer(settings, id, id, false))
-      if (outcome.kind === 'away')
-        throw (await this.#isKnownMissing(settings, id)) ? versionMissing(id) : outcome.error
-      throw outcome.kind === 'absent'
-        ? packageMissing(id, settings.route)
-        : (staleBecause(outcome) ?? versionMissing(id))
-    }
-    const offered = await this.#withFirstSight(settings, id, listed)
-    const spelled = await lookup.withSpellings(settings, id, [offered])
-    refuseIfBlocked({ ...offered, ...id }, lookup.evaluateOffer(spelled, id, offered, false))
-    await this.#refuseIfUnlicensed(settings, { ...offered, ...id })
+    if (listed === undefined || supply === undefined) return this.#withoutOffer(settings, id, outcome)
+    if (listed.version === id.version)
+      return this.#fetchOffer(settings, id, { ...supply, offered: listed }, kept, caller)
+
+    const present = { ...id, version: listed.version }
+    const { kept: copy } = await lookup.look(
+      present,
+      async (view) => view.upstreams.version(present),
+      minIndex,
+    )
+    if (copy !== undefined && !copy.evicted) return this.#begin(present, minIndex, caller)
+    return this.#fetchOffer(settings, present, { ...supply, offered: listed }, copy, caller)
+  }
+
+  /** Serves from the cache what no upstream offers, or says why there is no such file. */
+  async #withoutOffer(
+    settings: PackageSettings,
+    id: UpstreamVersionId,
+    outcome: GroupResponse,
+  ): Promise<FetchedVersion> {
+    const newest = await this.#newest(id)
+    if (newest !== undefined && !newest.evicted) return this.#use(settings, newest)
+    if (isQuarantined(settings))
+      refuseIfBlocked(id, evaluateOffer(settings, id, id, false, this.context.clock.wallMs()))
+    if (outcome.kind === 'away')
+      throw (await this.#isKnownMissing(settings, id)) ? versionMissing(id) : outcome.error
+    if (outcome.kind === 'absent') throw packageMissing(id, settings.route, outcome)
+    throw staleBecause(outcome) ?? versionMissing(id)
+  }
+
+  /** @param kept set if the file was evicted or is lost */
+  async #fetchOffer(
+    settings: PackageSettings,
+    id: UpstreamVersionId,
+    offer: Offer,
+    kept: StoredVersion | undefined,
+    caller: string | undefined,
+  ): Promise<Begun> {
+    const offered = await this.#withFirstSight(settings, id, offer.offered, caller)
+    const spelled = await this.#lookup.withSpellings(settings, id, [offered])
+    refuseIfBlocked(
+      { ...offered, ...id },
+      evaluateOffer(spelled, id, offered, false, this.context.clock.wallMs()),
+    )
+    await this.#refuseIfUnlicensed(settings, { ...offered, ...id }, caller)
     const meanwhile = await this.#storedSince(settings, id, kept)
     if (meanwhile !== undefined) return this.#use(settings, meanwhile)
-    const job = packageJob(this.context, id, { ...supply, offered }, kept?.sha256)
-    const found = await this.context.upstreamFetches.fetch(job)
+    const pinned = kept?.sha256 ?? (await this.#pinnedHash(settings, id))
+    const job = packageJob(this.context, id, { ...offer, offered, pinned }, kept?.sha256)
+    const found = await this.context.upstreamFetches.fetch(job, caller)
     if (!isPending(found)) return this.#allowedNew(settings, id, found)
     const finished = async () => {
       const fetched = await found.finished()
       await tryCatchUp(this.context)
       return this.#allowedNew(settings, id, fetched)
     }
-    return { ...found, finished }
+    return { ...found, publishedAtMs: offered.publishedAtMs, finished }
+  }
+
+  async #pinnedHash({ rules, index }: PackageSettings, id: UpstreamVersionId): Promise<Digest | undefined> {
+    if (!rules.some(({ demand }) => demand.kind === 'allow')) return undefined
+    await using view = await this.context.state.view({ consistency: 'stale', minIndex: index })
+    return pinnedHashOf(view, id)
   }
 
   /** Dates a file by the time at which this registry first saw its version. A rule for ages makes it record that time, also if it refuses. */
   async #withFirstSight(
     { rules, index }: PackageSettings,
     id: UpstreamVersionId,
-    offered: OfferedVersion,
-  ): Promise<OfferedVersion> {
-    const version = UPSTREAM_ADAPTERS[id.protocol].datingFileOf?.(id.version)
+    offered: UpstreamEntry,
+    caller: string | undefined,
+  ): Promise<UpstreamEntry> {
+    const version = datingFileOf(id)
     if (version === undefined) return offered
     const dating = { ...id, version }
     if (version !== id.version && rules.some(({ demand }) => demand.kind === 'minimumAge'))
-      await this.fetch(dating, index).catch(undefinedOn('PACKAGE_NOT_FOUND', 'VERSION_NOT_FOUND'))
+      await this.fetch(dating, index, caller).catch(undefinedOn('PACKAGE_NOT_FOUND', 'VERSION_NOT_FOUND'))
     await using view = await this.context.state.view({ consistency: 'stale', minIndex: index })
     const known = [offered, view.upstreams.version(id), view.upstreams.version(dating)]
     const times = known.flatMap((each) => each?.publishedAtMs ?? [])
@@ -172,11 +225,12 @@ export class UpstreamFiles {
 
   /** Whether the upstream lacked a file when the one that announces it was cached. */
   async #isKnownMissing({ index }: PackageSettings, id: UpstreamVersionId): Promise<boolean> {
-    const announcer = UPSTREAM_ADAPTERS[id.protocol].contents?.announcement?.announcerOf(id.version)
+    const announcer = manifestFileOf(id)
     if (announcer === undefined) return false
     await using view = await this.context.state.view({ consistency: 'stale', minIndex: index })
-    const manifest = view.upstreams.version({ ...id, version: announcer })?.manifest
-    return manifest !== undefined && JSON.parse(manifest).lacks === id.version
+    const manifestId = { ...id, version: announcer }
+    const cached = view.upstreams.version(manifestId) ?? newestContentOf(view, manifestId)
+    return cached !== undefined && UPSTREAM_ADAPTERS[id.protocol].entryOf(cached).lacks === id.version
   }
 
   /** Returns a version whose fetch has ended while the upstream was asked for its document. */
@@ -229,26 +283,37 @@ export class UpstreamFiles {
     const verdict = verdictOn(rules, version, version, this.context.clock.wallMs(), malware)
     refuseIfBlocked(version, verdict)
     const notice = version.withdrawn && !verdict.isAllowed ? noticeOf(version) : undefined
-    return { sha256: version.sha256, sizeBytes: version.sizeBytes, notice }
+    return {
+      sha256: version.sha256,
+      sizeBytes: version.sizeBytes,
+      publishedAtMs: version.publishedAtMs,
+      notice,
+    }
   }
 
   /** Applies the rules for a license that is in other files. Those are fetched and cached as a client would have them. @throws as {@link begin} */
   async #refuseIfUnlicensed(
     { rules, licenseRules, index }: PackageSettings,
     file: UpstreamVersionId & OfferedVersion,
+    caller?: string,
   ): Promise<void> {
     const { protocol, name, version } = file
-    const beside = UPSTREAM_ADAPTERS[protocol].contents?.licenseBeside
-    if (licenseRules.length === 0 || beside === undefined || beside.isExempt(version)) return
+    const { licenseOf } = UPSTREAM_ADAPTERS[protocol]
+    if (licenseRules.length === 0 || licenseOf === undefined) return
+    const read: DocumentRequests['read'] = (reader, ...input) =>
+      this.context.content.run(upstreamSender(protocol), reader, ...input)
+    const fetch = async (other: FileId) => {
+      const found = await this.fetch({ ...other, protocol }, index, caller).catch(
+        undefinedOn('PACKAGE_NOT_FOUND', 'VERSION_NOT_FOUND'),
+      )
+      return found && storedFileOf(this.context.blobs, found)
+    }
     const key = `${protocol} ${name} ${version}`
-    const license =
-      this.#licenses.get(key) ??
-      (await beside.find(file, this.context.content, async (other) => {
-        const found = await this.fetch({ ...other, protocol }, index).catch(
-          undefinedOn('PACKAGE_NOT_FOUND', 'VERSION_NOT_FOUND'),
-        )
-        return found && storedFileOf(this.context.blobs, found)
-      }))
+    const found = this.#licenses.has(key)
+      ? { license: this.#licenses.get(key) }
+      : await licenseOf(file, read, fetch)
+    if (found === undefined) return
+    const { license } = found
     if (license !== undefined) this.#licenses.set(key, license)
     const nowMs = this.context.clock.wallMs()
     refuseIfBlocked(file, verdictOn([...rules, ...licenseRules], file, { ...file, license }, nowMs))
@@ -258,11 +323,19 @@ export class UpstreamFiles {
   async #newest(id: UpstreamVersionId): Promise<StoredVersion | undefined> {
     try {
       await using view = await this.context.state.view()
-      return view.upstreams.version(id)
+      return view.upstreams.version(id) ?? newestContentOf(view, id)
     } catch (error) {
       // Without a majority, this node says what it knows.
       if (error instanceof MarketplaceError) return undefined
       throw error
     }
   }
+}
+
+/** Returns the last cached content of a file that can change. */
+function newestContentOf({ upstreams }: StateView, alias: UpstreamVersionId): StoredVersion | undefined {
+  if (!looksUpFiles(alias.protocol)) return undefined
+  const { entryOf } = UPSTREAM_ADAPTERS[alias.protocol]
+  const cached = upstreams.files(alias).flatMap((file) => upstreams.version(file) ?? [])
+  return cached.findLast((file) => !file.evicted && entryOf(file).alias === alias.version)
 }

@@ -6,6 +6,7 @@ import { EMPTY_DIGEST, formatDigest, type ManifestReference } from '../../model/
 import { type CachedManifestFacts, cachedImageKey } from '../../model/upstream-image.js'
 import { repositoryNotFound } from '../../state/image/image-refusals.js'
 import { ruleAgainstImage } from '../../upstream/upstream-rules.js'
+import { callerName } from '../access/caller-name.js'
 import { STORED_CONTENT } from '../content-sender.js'
 import type { RegistryContext } from '../context.js'
 import { readWhole } from '../image/manifest-bytes.js'
@@ -129,7 +130,7 @@ export class UpstreamImages {
     }
     const newest = upstreamFetches.isRunning(id) ? undefined : await newestEntry(this.context, id)
     if (newest !== undefined && !(await blobs.isLost(digest))) return found(newest.sizeBytes, true)
-    const file = await upstreamFetches.fetch(this.#job(asked, digest))
+    const file = await upstreamFetches.fetch(this.#job(asked, digest), callerName(question.options.caller))
     // A rule or a takedown may come during the download.
     if (!isPending(file)) return { index: (await look()).place.index, name, file, isCached: false }
     const finished = async () => {

@@ -3,6 +3,7 @@ import { MarketplaceError, unlessRefused } from '../../model/error.js'
 import { FORMATS, upstreamNameOf } from '../../model/format.js'
 import { toRepository } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
+import type { PackageRef } from '../../model/package-id.js'
 import { parsePackageRef } from '../../model/package-id.js'
 import { withoutLibrary } from '../../model/upstream-image.js'
 import {
@@ -13,18 +14,28 @@ import {
 } from '../../model/upstream-package.js'
 import type { PackageRecord } from '../../state/package/packages.js'
 import type { StateView } from '../../state/state-view.js'
+import type { Unhiding } from '../../state/upstream/unhidden-names.js'
+
+type Named = Omit<UpstreamVersionId, 'version'>
 
 /** Finds the package of this registry that the tools know by the same name as one of an upstream. */
-export function ownPackageNamed(
-  view: StateView,
-  { protocol, name }: Omit<UpstreamVersionId, 'version'>,
-): PackageRecord | undefined {
+export function ownPackageNamed(view: StateView, of: Named): PackageRecord | undefined {
+  const ref = ownRefFor(of)
+  const own = ref && view.package(ref)
+  return own === undefined || unhidingFor(view, of) === 'upstream' ? undefined : own
+}
+
+/** Says what installers get under a name that an admin has given back to its upstream. */
+export function unhidingFor(view: StateView, of: Named): Unhiding | undefined {
+  const ref = ownRefFor(of)
+  return ref && view.upstreams.unhiding(ref)
+}
+
+/** Returns undefined if no package of this registry can have the name. */
+function ownRefFor({ protocol, name }: Named): PackageRef | undefined {
   // A scope with capitals must not take the name of an own package to an upstream.
   const spelled = name.replace(/^@[^/]*/, (scope) => scope.toLowerCase())
-  // Undefined if no package of this registry can have the name.
-  const ref = unlessRefused(() => parsePackageRef(FORMATS[protocol].qualifiedName(spelled)))
-  const own = ref && view.package(ref)
-  return own === undefined || view.upstreams.isUnhidden(own.ref) ? undefined : own
+  return unlessRefused(() => parsePackageRef(FORMATS[protocol].qualifiedName(spelled)))
 }
 
 /** Whether a package or a repository of this registry has the name, even a hidden one. */
@@ -57,12 +68,14 @@ export async function sharedNames(view: StateView, packages: readonly string[]):
     const upstream = upstreamFor(upstreams, protocol, name)?.upstream
     if (upstream === undefined || view.upstreams.isRestricted(of)) continue
     const cached = await view.upstreams.versions({ protocol, name: FORMATS[protocol].canonicalName(name) }, 1)
+    const unhiding = unhidingFor(view, of)
     found.push({
       package: text,
       name,
       upstream,
       isOwn: ownPackageNamed(view, of) !== undefined,
-      isReserved: isReserved(reserved, of),
+      isReserved: unhiding === undefined && isReserved(reserved, of),
+      isMerged: unhiding === 'merged',
       isCached: cached.length > 0,
     })
   }

@@ -1,11 +1,21 @@
+import type { UpstreamDemand } from '../../access/upstream/upstream.js'
 import { patternFor, type Route } from '../../access/upstream/upstream-names.js'
 import { MarketplaceError } from '../../model/error.js'
 import { FORMATS } from '../../model/format.js'
+import { quietly } from '../../model/quietly.js'
 import { quoted } from '../../model/quoted.js'
-import { QUARANTINED, releaseOf, type UpstreamVersionId } from '../../model/upstream-package.js'
+import {
+  datesByFirstSight,
+  QUARANTINED,
+  releaseOf,
+  type UpstreamVersionId,
+} from '../../model/upstream-package.js'
+import type { Absence } from '../../upstream/group-documents.js'
 import type { ReachedUpstream } from '../../upstream/upstream-client.js'
 import type { OfferedVersion } from '../../upstream/upstream-document.js'
 import type { Verdict } from '../../upstream/upstream-rules.js'
+
+const DAY_MS = 86_400_000
 
 type UpstreamPackageId = Omit<UpstreamVersionId, 'version'>
 
@@ -18,7 +28,7 @@ export function refuseIfBlocked(
   const { name, publishedAtMs } = id
   const version = releaseOf(id)
   if (malware?.id === QUARANTINED) throw packageQuarantined(id, version)
-  const allow = `ggen-market upstream rule NAME --packages ${patternFor(id)} --versions ${version} --allow`
+  const allow = allowCommand(id, version)
   if (malware !== undefined)
     throw new MarketplaceError({
       reason: 'UPSTREAM_REFUSED',
@@ -46,10 +56,29 @@ export function refuseIfBlocked(
   throw new MarketplaceError({
     reason: 'UPSTREAM_REFUSED',
     field: 'version',
-    message: `the rule ${rule} blocks ${quoted(`${name}@${version}`)}: ${comment ?? why}`,
+    message: `the rule ${rule} blocks ${quoted(`${name}@${version}`)}: ${comment ?? why}${waitingTime(demand, id)}`,
     help: `choose another version, or ask an admin to allow it: ${allow}`,
     details: { rule },
   })
+}
+
+/** Says how long a rule for ages holds a version; nothing for other rules. */
+function waitingTime(
+  demand: UpstreamDemand,
+  { protocol, publishedAtMs }: UpstreamVersionId & OfferedVersion,
+): string {
+  if (demand.kind !== 'minimumAge' || publishedAtMs === undefined) return ''
+  const until = quietly(() =>
+    new Date(publishedAtMs + demand.days * DAY_MS).toISOString().replace(/\.\d+/, ''),
+  )
+  const from = datesByFirstSight(protocol)
+    ? ', because its age counts from when the upstream or this registry first saw it'
+    : ''
+  return until === undefined ? '' : `. It is held until ${until}${from}`
+}
+
+export function allowCommand(of: UpstreamPackageId, version: string, rule = 'NAME'): string {
+  return `ggen-market upstream rule ${rule} --packages ${patternFor(of)} --versions ${version} --allow`
 }
 
 export function packageQuarantined(of: UpstreamPackageId, version = 'VERSION'): MarketplaceError {
@@ -57,7 +86,7 @@ export function packageQuarantined(of: UpstreamPackageId, version = 'VERSION'): 
     reason: 'UPSTREAM_REFUSED',
     field: 'name',
     message: `${quoted(of.name)} is quarantined by its upstream, which takes it for unsafe, such as malware`,
-    help: `choose another package, and check the machines that have installed it. If that is wrong, an admin can allow a cached version: ggen-market upstream rule NAME --packages ${patternFor(of)} --versions ${version} --allow`,
+    help: `choose another package, and check the machines that have installed it. If that is wrong, an admin can allow a cached version: ${allowCommand(of, version)}`,
     details: { rule: QUARANTINED },
   })
 }
@@ -70,22 +99,37 @@ export function noticeOf({ name, version }: UpstreamVersionId): string {
 export function packageMissing(
   { name, protocol }: UpstreamPackageId,
   answered?: Route<ReachedUpstream>,
+  absence?: Absence,
 ): MarketplaceError {
-  const [asked, ...others] = answered?.upstreams ?? []
-  const group =
-    others.length === 0
-      ? ''
-      : `. In its group, ${others.map(({ upstream }) => upstream).join(' and ')} may supply the name only if no earlier upstream ever has`
+  const asked = answered?.upstreams[0]
   return new MarketplaceError({
     reason: 'PACKAGE_NOT_FOUND',
     field: 'name',
     message: `neither this registry nor an upstream has the ${FORMATS[protocol].noun} ${quoted(name)}`,
-    help:
-      asked === undefined
-        ? 'check the name. Public packages need an upstream, which an admin adds: ggen-market upstream add --help'
-        : `check the name. The upstream ${asked.upstream} was asked, at ${asked.url}${asked.token === undefined ? '' : '. It may also answer so if its token has expired'}${group}`,
+    help: ['check the name', ...whoWasAsked(answered, absence)].join('. '),
     details: asked === undefined ? {} : { upstream: asked.upstream },
   })
+}
+
+function whoWasAsked(route: Route<ReachedUpstream> | undefined, absence: Absence | undefined): string[] {
+  const [first, ...later] = route?.upstreams ?? []
+  if (first === undefined)
+    return ['Public packages need an upstream, which an admin adds: ggen-market upstream add --help']
+  const others = later.map(({ upstream }) => upstream).join(' and ')
+  const sentences = [`The upstream ${first.upstream} was asked, at ${first.url}`]
+  if (first.token !== undefined) sentences.push('It may also answer so if its token has expired')
+  if (others !== '' && route?.isByFile) sentences.push(`After it came ${others}`)
+  else if (others !== '')
+    sentences.push(`In its group, ${others} may supply the name only if no earlier upstream ever has`)
+  if (absence?.loginAskedBy !== undefined)
+    sentences.push(
+      `${absence.loginAskedBy} answers 401. If it needs a token, an admin sets one: ggen-market upstream add … --token-file FILE`,
+    )
+  if (absence?.otherBuildAt !== undefined)
+    sentences.push(
+      `${absence.otherBuildAt} has this file, but not the same POM for its version. To take the name only from there, an admin adds it to the --packages of that upstream`,
+    )
+  return sentences
 }
 
 export function versionMissing({ name, version }: UpstreamVersionId): MarketplaceError {

@@ -3,7 +3,7 @@ export interface ContentReader<Read extends (...input: never[]) => unknown = (..
   /** A worker finds the function by it. */
   readonly name: string
   readonly read: Read
-  /** Set if it unpacks nothing, and its work is in proportion to its arguments. Small ones are then read in place. */
+  /** Set if its work is in proportion to its arguments, and to what it counts in `expansion.ts`. Small ones are then read in place. */
   readonly isLinear?: boolean
   /** The URL of the module that has it, if workers do not start with it. See {@link readerInModule}. */
   readonly moduleUrl?: string

@@ -1,4 +1,5 @@
 import { type ContentReader, isStoredFile, type StoredFile } from './content-reader.js'
+import { withinExpansion } from './expansion.js'
 import { bytesBesideFile } from './job-input.js'
 
 /** Content of up to this size is read on the main thread, as long as no more than this is unpacked. A worker would cost more than it saves. */
@@ -15,7 +16,7 @@ export async function tryInPlace(
   const file = input.find(isStoredFile)
   const isBounded = moduleUrl === undefined && (file !== undefined || isLinear)
   if (!isBounded || bytesBesideFile(input) > IN_PLACE_BYTES_MAX) return undefined
-  if (file === undefined) return { value: await read(...(input as never[])) }
+  if (file === undefined) return withinExpansion(IN_PLACE_BYTES_MAX, () => read(...(input as never[])))
   let unpackedBytes = 0
   let isTooLarge = false
   const check = (bytes: number): void => {

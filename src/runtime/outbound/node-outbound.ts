@@ -21,6 +21,9 @@ import { ProxyAgent, SecureProxyAgent } from './proxy-agents.js'
 import { type Environment, hostOf, unknownCaHelp } from './proxy-settings.js'
 import { isPublicAddress } from './public-address.js'
 
+/** For the connection of a download, however long its answer may take. */
+const CONNECT_MS = 20_000
+
 /** An idle connection ends after this long. */
 const IDLE_MS = 30_000
 /** A body that nobody wants is read for this long and this far, so that its connection can be used again. */
@@ -93,10 +96,17 @@ export class NodeOutbound implements Outbound {
     const errorOf = (error: unknown) => (error instanceof MarketplaceError ? error : unreachable(url, error))
     let late: NodeJS.Timeout | undefined
     const answer = await new Promise<IncomingMessage>((resolve, reject) => {
-      late = setTimeout(() => {
-        reject(tooSlow(url, silenceMs))
+      const giveUp = (afterMs: number) => {
+        reject(tooSlow(url, afterMs))
         sent.destroy()
-      }, silenceMs)
+      }
+      // A server may think for long, but it takes the request at once.
+      const connectMs = Math.min(silenceMs, CONNECT_MS)
+      late = setTimeout(() => {
+        if (sent.writableFinished && silenceMs > connectMs)
+          late = setTimeout(giveUp, silenceMs - connectMs, silenceMs)
+        else giveUp(connectMs)
+      }, connectMs)
       sent.on('response', resolve)
       // An error after the headers reaches whoever reads the body.
       sent.on('error', (error) => reject(errorOf(error)))

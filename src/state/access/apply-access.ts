@@ -109,7 +109,7 @@ function makeSigned(
     return changeClientSecret(context, change, attachment) ? action : undefined
   if (isUpstreamChange(change)) return changeUpstreams(context, change, attachment) ? action : undefined
   if (change.action === 'takedown') return takeDown(context, change) ? action : undefined
-  if (isMoveChange(change)) return changeMove(writer, change) ? action : undefined
+  if (isMoveChange(change)) return changeMove(context, change) ? action : undefined
   if (change.action === 'importAdvisories')
     return importAdvisories(context, change, attachment) ? action : undefined
   const token = needsIssuerToken(change) ? checkToken(context, usedToken) : undefined

@@ -18,8 +18,8 @@ import { checkQuota, countVersion, QUOTA_CLUSTER_VERSION } from '../policy/quota
 import { checkRulesIndex } from '../policy/rules-index.js'
 import { checkNotTakenDown, readTakedown } from '../takedown/takedowns.js'
 import { recordPublish } from '../transparency/record-event.js'
-import { isUnhidden } from '../upstream/moved-packages.js'
 import { checkNameIsOwn } from '../upstream/own-names.js'
+import { unhidingOf } from '../upstream/unhidden-names.js'
 import { addFile } from './add-file.js'
 import { indexAuthors } from './authors.js'
 import { indexDependents } from './dependents.js'
@@ -62,7 +62,9 @@ export function applyRegister(context: ApplyContext, command: RegisterCommand): 
   const ownership = before === undefined ? readOwnershipOfNew(writer, id) : readOwnership(writer, id)
   const refusal =
     checkSpelling(before, id) ??
-    (before === undefined || isUnhidden(writer, id) ? checkNameIsOwn(writer, id) : undefined) ??
+    (before === undefined || unhidingOf(writer, id) === 'upstream'
+      ? checkNameIsOwn(writer, id)
+      : undefined) ??
     checkSigners(writer, facts, id, command.verifiedKeys, ownership)
   if (refusal !== undefined) return refusal
   const existing = before === undefined ? undefined : readVersion(writer, id)

@@ -34,6 +34,7 @@ import {
   startUses,
 } from './cache-settings.js'
 import { noteCachedFile, noteCachedImage, readCachedImageNames } from './cached-files.js'
+import { writeMismatch } from './checksum-mismatches.js'
 import { isPinnedByLock } from './pinned-locks.js'
 import { readUpstreamSettings } from './upstream-settings.js'
 
@@ -82,6 +83,7 @@ export function applyUpstream(context: ApplyContext, command: UpstreamCommand): 
     writer.put(keys.upstreamCache('pauses'), encodePauses(bodyEncoder(), paused).view())
   if (tagged !== undefined) writeUpstreamTag(writer, tagged, command.fallback)
   if (quarantine !== undefined) writeQuarantine(writer, quarantine)
+  if (command.mismatch !== undefined) writeMismatch(context, command.mismatch)
   return (kept && keep(context, kept, command.source)) ?? { type: 'ticked' }
 }
 

@@ -42,7 +42,7 @@ async function opened(clusterVersion = 4) {
   const state = async () => {
     await using view = replica.view()
     const { upstreams } = view
-    return [upstreams.indexAliases(), upstreams.indexAliases(ref), upstreams.isUnhidden(ref)]
+    return [upstreams.indexAliases(), upstreams.indexAliases(ref), upstreams.unhiding(ref) === 'upstream']
   }
   return { replica, publish, run, record, state }
 }
@@ -103,4 +103,29 @@ it('what a stolen key aliased or unhid ends with it', async () => {
   for (const change of [alias, unhide]) await run(change, 'zoe')
   await run({ action: 'revokeKey', keyId: signerOf('zoe').keyId, compromisedSinceMs: NOON_MS + 1_000 })
   expect(await state()).toEqual([[kept], [], false])
+})
+
+it.each([
+  [5, false],
+  [6, true],
+])(
+  'in cluster version %i, unhide frees a name from a reserved prefix: %s',
+  async (clusterVersion, isFreed) => {
+    const { run, state } = await opened(clusterVersion)
+    await run({ action: 'reserveNames', packages: toNamePattern('*') })
+    await run(unhide)
+    expect((await state())[2]).toBe(isFreed)
+    expect((await run({ action: 'unhidePackage', ref, merge: true })).type).toBe(
+      isFreed ? 'accessChanged' : 'refused',
+    )
+  },
+)
+
+it('a freed name does not free the names that look like it', async () => {
+  const { run, replica } = await opened(6)
+  await run({ action: 'reserveNames', packages: toNamePattern('acme*') })
+  await run({ action: 'unhidePackage', ref: parsePackageRef('acme-web'), merge: true })
+  await using view = replica.view()
+  const unhidings = ['acme-web', 'acme_web'].map((name) => view.upstreams.unhiding(parsePackageRef(name)))
+  expect(unhidings).toEqual(['merged', undefined])
 })

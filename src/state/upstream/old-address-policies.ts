@@ -1,10 +1,12 @@
 // The policies of an address are stored as names with lists of texts, so a further policy needs no other layout.
+
 import { tooMany } from '../../access/change-refusal.js'
 import { LIMITS } from '../../model/limit.js'
 import type { OldAddressPolicies } from '../../model/old-address.js'
 import { KeyBuilder } from '../key-builder.js'
-import { TABLE, UPSTREAM } from '../key-layout.js'
+import { TABLE } from '../key-layout.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
+import { UPSTREAM } from './key-kinds.js'
 
 type Row = readonly [name: string, values: readonly string[]]
 

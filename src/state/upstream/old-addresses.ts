@@ -8,9 +8,10 @@ import type { KeyId } from '../../model/metadata.js'
 import { isAtOrBelow, type OldAddress, type OldAddressUse } from '../../model/old-address.js'
 import type { ApplyContext } from '../apply-context.js'
 import { KeyBuilder } from '../key-builder.js'
-import { TABLE, UPSTREAM } from '../key-layout.js'
+import { TABLE } from '../key-layout.js'
 import { dayOf } from '../statistics/download-days.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
+import { UPSTREAM } from './key-kinds.js'
 import { changeOldAddressPolicies, removeOldAddressPolicies } from './old-address-policies.js'
 
 const addressesKey = () => new KeyBuilder().of(TABLE.upstream).byte(UPSTREAM.oldAddresses).finish()

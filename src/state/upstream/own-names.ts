@@ -9,6 +9,7 @@ import { quoted } from '../../model/quoted.js'
 import { type RefusedResult, refused } from '../command-result.js'
 import { readUse } from '../policy/quota.js'
 import type { StateReader } from '../stored-value.js'
+import { unhidingOf } from './unhidden-names.js'
 import { readUpstreamSettings } from './upstream-settings.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.
@@ -29,7 +30,10 @@ export function checkNameIsOwn(reader: StateReader, ref: PackageRef): RefusedRes
   const upstream =
     upstreamFor(upstreams, protocol, name) ??
     (isShort ? upstreamFor(upstreams, protocol, `library/${name}`) : undefined)
-  if (upstream === undefined || isReserved(reserved, { protocol, name })) return undefined
+  if (upstream === undefined) return undefined
+  const unhiding = isRepository(ref) ? undefined : unhidingOf(reader, ref)
+  if (unhiding === 'merged' || (unhiding === undefined && isReserved(reserved, { protocol, name })))
+    return undefined
   return refused({
     reason: 'NAME_NOT_RESERVED',
     field: 'metadata.id.name',

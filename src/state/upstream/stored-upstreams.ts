@@ -31,12 +31,16 @@ import {
   type StoredTag,
   type StoredVersion,
 } from './cached-versions.js'
-import { isUnhidden, readIndexAliases } from './moved-packages.js'
+import type { StoredMismatch } from './checksum-mismatches.js'
+import { readMismatch } from './checksum-mismatches.js'
+import { readIndexAliases } from './moved-packages.js'
 import { readOldAddressPolicies } from './old-address-policies.js'
 import type { LastUse, StoredOldAddress } from './old-addresses.js'
 import { readLastUses, readOldAddresses } from './old-addresses.js'
 import { isPinnedByLock, type PinnedLock, readPinnedLocks } from './pinned-locks.js'
 import { type Routing, readRouting } from './stored-routing.js'
+import type { Unhiding } from './unhidden-names.js'
+import { unhidingOf } from './unhidden-names.js'
 import { countUpstreams, readUpstreamSettings, type UpstreamSettings } from './upstream-settings.js'
 
 /** More than any package has. */
@@ -83,6 +87,10 @@ export class StoredUpstreams {
     return readQuarantines(this.reader, of)
   }
 
+  mismatch(id: CacheKey): StoredMismatch | undefined {
+    return readMismatch(this.reader, id)
+  }
+
   get isEmpty(): boolean {
     return countUpstreams(this.reader) === 0
   }
@@ -110,9 +118,12 @@ export class StoredUpstreams {
     return readIndexAliases(this.reader, crate)
   }
 
-  /** Whether npm and cargo get the upstream's package instead of this one. */
-  isUnhidden(ref: PackageRef): boolean {
-    return isUnhidden(this.reader, ref)
+  /** Says what installers get under a name that an admin has given back to its upstream. */
+  unhiding(ref: PackageRef): Unhiding | undefined {
+    const found = unhidingOf(this.reader, ref)
+    // No upstream is asked for a restricted name, so only the own versions are left.
+    const isOnlyOwn = found === 'merged' && isRestricted({ settings: readAccessSettings(this.reader) }, ref)
+    return isOnlyOwn ? undefined : found
   }
 
   /** Whether a name is in a restricted scope. No upstream is asked for it. */

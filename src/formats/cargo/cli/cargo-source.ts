@@ -14,6 +14,7 @@ import { bareAddress, isAliased } from '../../../model/index-alias.js'
 import { quietly } from '../../../model/quietly.js'
 import { parseVersion } from '../../../model/version.js'
 import { parseCrateName } from '../gateway/crate-name.js'
+import { indexAddress } from '../upstream/cargo-adapter.js'
 import type { CargoSettings } from '../upstream/cargo-settings.js'
 import { parseCargoSettings } from '../upstream/cargo-settings.js'
 import { crateUrl } from '../upstream/index-document.js'
@@ -48,7 +49,7 @@ export class CargoSource implements Source {
   async read(name: string): Promise<SourcePackage> {
     const ref = this.refOf(name)
     const { template } = await this.#read()
-    const lines = (await this.server.packageDocument(name)).text.split('\n')
+    const lines = (await this.server.packageDocument(indexAddress(name))).text.split('\n')
     const refused: Refused[] = []
     const versions = readable(
       lines.filter((line) => line.trim() !== '').map(parsed),

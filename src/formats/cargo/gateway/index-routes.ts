@@ -2,13 +2,13 @@ import type { FastifyInstance } from 'fastify'
 import type { Found } from '../../../gateway/cache/package-cache.js'
 import { findOnEitherSide } from '../../../gateway/cache/upstream-cache.js'
 import type { GatewayCaller } from '../../../gateway/callers.js'
-import { type Document, makeDocument, sendDocument } from '../../../gateway/document.js'
+import { type Document, sendDocument } from '../../../gateway/document.js'
 import type { GatewayParts } from '../../../gateway/gateway.js'
 import { HttpError, isAccessRefusal, notFound } from '../../../gateway/gateway-error.js'
 import type { MarketplaceError } from '../../../model/error.js'
 import type { PackageRef } from '../../../model/package-id.js'
+import { CARGO_INDEX_READERS } from './cargo-index.js'
 import { crateAtIndexPath, isSameCrate } from './crate-name.js'
-import { INDEX_TYPE, indexFileOf } from './index-file.js'
 import { UpstreamCrate } from './upstream-crate.js'
 
 /** The file of a crate in the index. */
@@ -50,9 +50,9 @@ async function findIndexFile(
   caller: GatewayCaller,
 ): Promise<Found<Document>> {
   const found = await parts.packages.findDocument<IndexFile>('cargo index', ref, caller, async (found) => {
-    const text = indexFileOf(found)
-    if (text === '') throw absent(ref)
-    return { ...(await makeDocument(INDEX_TYPE, text)), name: found.ref.name }
+    const index = await parts.readContent(caller, CARGO_INDEX_READERS.renderCargoIndex, found)
+    if (index === undefined) throw absent(ref)
+    return { ...index, name: found.ref.name }
   })
   if (!isSameCrate(found.item.name, ref.name)) throw absent(ref)
   return found

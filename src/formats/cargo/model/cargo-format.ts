@@ -15,6 +15,7 @@ export const CARGO: PackageManagerFormat = {
   noun: 'crate',
   hasScopes: false,
   hasTags: false,
+  listsYanked: true,
   upstreamNames: /^[A-Za-z][A-Za-z0-9_-]*$/,
   authorization: (token) => token,
   versionsIn: (index) => index.split('\n').flatMap((line) => (line.trim() ? JSON.parse(line).vers : [])),

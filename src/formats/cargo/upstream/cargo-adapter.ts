@@ -1,36 +1,53 @@
 import { inspectArchive } from '../../../archive/inspect.js'
 import { MarketplaceError } from '../../../model/error.js'
-import { hashInManifest } from '../../../upstream/integrity.js'
-import type { UpstreamAdapter } from '../../../upstream/upstream-adapter.js'
+import type { StoredFile } from '../../../runtime/content/content-reader.js'
+import { defineReaders } from '../../../runtime/content/content-reader.js'
+import { defineDocumentReaders } from '../../../runtime/content/expansion.js'
+import { integrityFromHex } from '../../../upstream/integrity.js'
+import type { DocumentAddress } from '../../../upstream/look-up.js'
+import { fetchDocument } from '../../../upstream/look-up.js'
+import type { Inspection, UpstreamAdapter } from '../../../upstream/upstream-adapter.js'
 import { indexPathOf } from '../model/cargo-format.js'
 import { readCargoSettings } from './cargo-settings.js'
-import { findIndexSource, mergeIndexDocuments, readIndexDocument } from './index-document.js'
+import { crateUrl, findIndexLine, mergeIndexDocuments, readIndexDocument } from './index-document.js'
+
+export const CARGO_UPSTREAM_READERS = {
+  ...defineDocumentReaders({ readIndexDocument, findIndexLine, mergeIndexDocuments }),
+  ...defineReaders({ inspectCachedCrate }),
+}
+
+export function indexAddress(name: string): DocumentAddress {
+  return { path: indexPathOf(name), accept: 'text/plain' }
+}
 
 export const CARGO_ADAPTER: UpstreamAdapter = {
-  pathOf: indexPathOf,
-  headers: { accept: 'text/plain' },
-  functions: { read: readIndexDocument, find: findIndexSource, merge: mergeIndexDocuments },
-  listsYanked: true,
-  async sourceOf({ find, settings }) {
-    const { template, isAuthRequired } = await settings()
-    const source = await find(template)
-    return source && { ...source, needsToken: isAuthRequired }
+  list: (name, requests) =>
+    fetchDocument(requests, name, indexAddress(name), CARGO_UPSTREAM_READERS.readIndexDocument),
+  async sourceOf(document, version, requests) {
+    const found = await requests.read(CARGO_UPSTREAM_READERS.findIndexLine, document, version)
+    if (found === undefined) return undefined
+    const url = async () => {
+      const { template, isAuthRequired } = await requests.settings(() => readCargoSettings(requests))
+      return { url: crateUrl(template, found.name, version, found.cksum), needsToken: isAuthRequired }
+    }
+    return { url, integrity: integrityFromHex('sha256', found.cksum), manifest: found.line }
   },
-  contents: {
-    async inspect(_, file) {
-      try {
-        return { license: (await inspectArchive(file.read(0, file.sizeBytes))).manifest.metadata.license }
-      } catch (error) {
-        if (error instanceof MarketplaceError) return {}
-        throw error
-      }
-    },
+  merge: CARGO_UPSTREAM_READERS.mergeIndexDocuments,
+  entryOf({ manifest }) {
+    const { cksum, name } = JSON.parse(manifest)
+    return { hash: cksum, spelling: name }
   },
-  hashIn: hashInManifest,
-  spellingIn: (line) => JSON.parse(line).name,
-  licenseIn: 'archive',
-  hasNpmKeys: false,
+  inspect: (_, content, { read }) => read(CARGO_UPSTREAM_READERS.inspectCachedCrate, content),
   // cargo needs a list also with a lock file.
   listsCachedAfter: (kind) => kind !== 'throttled',
-  probe: (...all) => readCargoSettings(...all).then(() => undefined),
+  probe: (requests) => readCargoSettings(requests).then(() => undefined),
+}
+
+async function inspectCachedCrate(file: StoredFile): Promise<Inspection> {
+  try {
+    return { license: (await inspectArchive(file)).manifest.metadata.license }
+  } catch (error) {
+    if (error instanceof MarketplaceError) return {}
+    throw error
+  }
 }

@@ -1,13 +1,10 @@
 import { quietly } from '../../../model/quietly.js'
-import {
-  type ReachedUpstream,
-  readBody,
-  type UpstreamClient,
-  type UpstreamRequest,
-} from '../../../upstream/upstream-client.js'
-import { UpstreamFailure, unexpectedStatus } from '../../../upstream/upstream-failure.js'
+import type { DocumentRequests } from '../../../upstream/document-requests.js'
+import { receiveDocument } from '../../../upstream/look-up.js'
+import { UpstreamFailure } from '../../../upstream/upstream-failure.js'
 
-const SETTINGS_BYTES_MAX = 1024 * 1024
+/** It has three short fields, and is read on the main thread. */
+const SETTINGS_BYTES_MAX = 64 * 1024
 /** Each marker in a template expands to a name, a version or a checksum. */
 const TEMPLATE_LENGTH_MAX = 4_096
 
@@ -22,21 +19,14 @@ export interface CargoSettings {
 }
 
 /** @throws UPSTREAM_FAILED */
-export function readCargoSettings(
-  client: Pick<UpstreamClient, 'get'>,
-  upstream: ReachedUpstream,
-  limits: Pick<UpstreamRequest, 'retryWithinMs' | 'silenceMs'> = {},
-): Promise<CargoSettings> {
-  const request = { url: `${upstream.url}/config.json`, headers: { accept: 'application/json' }, ...limits }
-  return client.get(upstream, request, async (response) => {
-    const { status } = response
-    if (status !== 200 && status !== 404) throw unexpectedStatus(upstream, 'config.json', status)
-    const body = status === 200 ? await readBody(upstream, response, SETTINGS_BYTES_MAX) : ''
-    const settings = parseCargoSettings(String(body))
-    if (settings !== undefined) return settings
-    throw new UpstreamFailure(upstream, 'it has no config.json that says where crates are', {
-      help: 'use the address of its sparse index, such as https://index.crates.io',
-    })
+export async function readCargoSettings(requests: DocumentRequests): Promise<CargoSettings> {
+  const answer = await requests.get('config.json', { accept: 'application/json' }, (response) =>
+    receiveDocument(requests, 'config.json', response, SETTINGS_BYTES_MAX),
+  )
+  const settings = answer && parseCargoSettings(Buffer.from(answer.body).toString())
+  if (settings !== undefined) return settings
+  throw new UpstreamFailure(requests.upstream, 'it has no config.json that says where crates are', {
+    help: 'use the address of its sparse index, such as https://index.crates.io',
   })
 }
 

@@ -1,17 +1,13 @@
-import { gunzipSync, gzipSync } from 'node:zlib'
-import { documentText } from '../../../upstream/document-text.js'
-import type { MergedPart, OfferedVersion, ReadDocument, Source } from '../../../upstream/upstream-document.js'
+import { unpackedText } from '../../../runtime/content/expansion.js'
+import type { ReceivedDocument } from '../../../upstream/document-text.js'
+import { documentText, textDocument } from '../../../upstream/document-text.js'
+import type { MergedPart, OfferedVersion, ReadDocument } from '../../../upstream/upstream-document.js'
 
 /**
  * Reads the file of a crate in the index of a cargo registry. Lines that no cargo can use are left out.
  */
-export function readIndexDocument(
-  body: Uint8Array,
-  encoding: string,
-  name: string,
-  textBytesMax: number,
-): ReadDocument {
-  const text = documentText(body, encoding, textBytesMax)
+export function readIndexDocument(answer: ReceivedDocument, name: string): ReadDocument {
+  const text = documentText(answer)
   const lines: string[] = []
   const versions: OfferedVersion[] = []
   for (const [line] of text.matchAll(/[^\n]+/g)) {
@@ -38,21 +34,18 @@ export function readIndexDocument(
       ...(entry.yanked === true && { isYanked: true }),
     })
   }
-  // A copy, as in `readNpmDocument`.
-  return { document: new Uint8Array(gzipSync(`${lines.join('\n')}\n`)), versions }
+  return { document: textDocument(`${lines.join('\n')}\n`), versions }
 }
 
-/**
- * Finds out where a version is.
- * @param template `dl` of the registry's settings (Cargo Book, "Index configuration")
- */
-export function findIndexSource(document: Uint8Array, version: string, template: string): Source | undefined {
-  for (const line of gunzipSync(document).toString().split('\n')) {
+/** Finds the line of a version. */
+export function findIndexLine(
+  document: Uint8Array,
+  version: string,
+): Readonly<Record<'line' | 'name' | 'cksum', string>> | undefined {
+  for (const line of unpackedText(document).split('\n')) {
     if (!line.includes(JSON.stringify(version))) continue
     const { name, vers, cksum } = JSON.parse(line)
-    if (vers !== version) continue
-    const url = crateUrl(template, name, version, cksum)
-    return { url, integrity: `sha256-${Buffer.from(cksum, 'hex').toString('base64')}`, manifest: line }
+    if (vers === version) return { line, name, cksum }
   }
   return undefined
 }
@@ -61,14 +54,14 @@ export function findIndexSource(document: Uint8Array, version: string, template:
 export function mergeIndexDocuments(parts: readonly MergedPart[]): Uint8Array {
   const lines = parts.flatMap(({ document, versions }) => {
     const taken = new Set(versions)
-    const all = gunzipSync(document).toString().split('\n')
+    const all = unpackedText(document).split('\n')
     return all.filter((line) => line !== '' && taken.has(JSON.parse(line).vers))
   })
-  return new Uint8Array(gzipSync(`${lines.join('\n')}\n`))
+  return textDocument(`${lines.join('\n')}\n`)
 }
 
 /**
- * Returns the address of a crate's archive. Uses nothing outside itself.
+ * Returns the address of a crate's archive.
  * @param template `dl` of the registry's settings, with or without markers
  */
 export function crateUrl(template: string, name: string, version: string, cksum: string): string {

@@ -1,4 +1,5 @@
 // The checksum database, as Go reads it through a proxy. Go checks its signatures itself, so all bytes are passed on unchanged.
+
 import { readRange } from '../../../archive/zip-file.js'
 import type { GatewayCaller } from '../../../gateway/callers.js'
 import type { GatewayParts } from '../../../gateway/gateway.js'
@@ -9,6 +10,7 @@ import { hasReason } from '../../../model/error.js'
 import { quoted } from '../../../model/quoted.js'
 import {
   CHECKSUM_DATABASE,
+  CHECKSUM_SUPPORT,
   HASH_BYTES,
   type Tile,
   tileAt,
@@ -27,8 +29,7 @@ export async function findChecksumFile(
   caller: GatewayCaller,
   path: string,
 ): Promise<Content> {
-  // After any other answer, Go would send all its lookups to the database itself, also those of private modules.
-  if (path === 'supported') return { bytes: '' }
+  if (path === 'supported') return claimSupport(parts, caller)
   const tile = tileAt(path)
   if (tile !== undefined) return findTile(parts, caller, tile)
   const [, module, version = ''] = /^lookup\/([^@]+)@(.+)$/.exec(unescaped(path) ?? '') ?? []
@@ -44,6 +45,23 @@ export async function findChecksumFile(
       'if the module is private, run `ggen-market setup go` again, or add it to GONOSUMDB',
     )
   }
+}
+
+/** After a 404, Go asks its next proxy, or the database itself. During an outage, the cache may have all that it needs. */
+async function claimSupport({ upstreams }: GatewayParts, caller: GatewayCaller): Promise<Content> {
+  try {
+    await upstreams.find('support', { protocol: 'go', name: CHECKSUM_SUPPORT }, caller, async () => ({
+      sizeBytes: 1,
+    }))
+  } catch (error) {
+    if (hasReason(error, 'PACKAGE_NOT_FOUND'))
+      throw notFound(
+        'no upstream serves the checksum database',
+        `let Go reach ${CHECKSUM_DATABASE}, or set GOSUMDB`,
+      )
+    if (!hasReason(error, 'UPSTREAM_FAILED')) throw error
+  }
+  return { bytes: '' }
 }
 
 /** The width that a client needs depends on the order of its lookups. So a wider tile from the cache can stand in. */

@@ -12,6 +12,7 @@ import { receiveFile } from '../../../gateway/files/receive-file.js'
 import type { GatewayParts } from '../../../gateway/gateway.js'
 import { badRequest, httpStatusOf, notFound } from '../../../gateway/gateway-error.js'
 import { sendArchive } from '../../../gateway/package-file.js'
+import { allowTimeForBuild } from '../../../gateway/pending-archive.js'
 import { checkPublishRight } from '../../../gateway/publish-right.js'
 import { refusalOf, setStatus } from '../../../gateway/refusal.js'
 import { parsePackageRef } from '../../../model/package-id.js'
@@ -102,7 +103,10 @@ async function download(
   const find = <T>(ask: (module: Module) => Promise<T>) =>
     findOnEitherSide(parts, caller, ref, {
       own: () => ask(new HostedModule(parts, goMods, ref, caller)),
-      upstream: () => ask(new UpstreamModule(parts, module, caller)),
+      upstream() {
+        allowTimeForBuild(reply.request)
+        return ask(new UpstreamModule(parts, module, caller))
+      },
     })
   if (file === 'list') return sendDocument(reply.request, reply, await find((each) => each.list()))
   const { version, kind } = splitFile(file) ?? {}

@@ -1,36 +1,31 @@
 import { FILE_READERS } from '../../../archive/file-formats.js'
 import type { Found } from '../../../gateway/cache/package-cache.js'
 import type { GatewayCaller } from '../../../gateway/callers.js'
-import { type Document, makeDocument } from '../../../gateway/document.js'
-import {
-  findOnlyFile,
-  findOnlyFiles,
-  type ManifestCache,
-  onlyFilesOf,
-} from '../../../gateway/files/only-file.js'
+import type { Document } from '../../../gateway/document.js'
+import { findOnlyFile, findOnlyFiles, type ManifestCache } from '../../../gateway/files/only-file.js'
 import type { GatewayParts } from '../../../gateway/gateway.js'
 import { notFound } from '../../../gateway/gateway-error.js'
 import type { PackageRef } from '../../../model/package-id.js'
 import { quoted } from '../../../model/quoted.js'
 import type { Version } from '../../../model/version.js'
 import { GO, LATEST } from '../model/go-format.js'
-import { isPseudoVersion, latestAmong } from '../model/go-versions.js'
-import { type Content, infoOf, listText, type Made, type Module, TEXT } from './module.js'
+import { latestAmong } from '../model/go-versions.js'
+import { GO_INDEX_READERS, hostedVersionsOf } from './go-index.js'
+import { type Content, infoOf, type Made, type Module } from './module.js'
 
 /** A module of this registry. All methods throw `PackageAbsent` if it has none of this path. */
 export class HostedModule implements Module {
   constructor(
-    private readonly parts: Pick<GatewayParts, 'packages' | 'changes'>,
+    private readonly parts: Pick<GatewayParts, 'readContent' | 'packages' | 'changes'>,
     private readonly goMods: ManifestCache,
     private readonly ref: PackageRef,
     private readonly caller: GatewayCaller,
   ) {}
 
   list(): Promise<Found<Document>> {
-    return this.parts.packages.findDocument('go list', this.ref, this.caller, (found) => {
-      const listed = onlyFilesOf(found).filter(({ version, yanked }) => !yanked && !isPseudoVersion(version))
-      return makeDocument(TEXT, listText(listed.map(({ version }) => version)))
-    })
+    return this.parts.packages.findDocument('go list', this.ref, this.caller, (found) =>
+      this.parts.readContent(this.caller, GO_INDEX_READERS.renderGoIndex, hostedVersionsOf(found)),
+    )
   }
 
   /** @throws PACKAGE_NOT_FOUND */

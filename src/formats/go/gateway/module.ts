@@ -7,7 +7,7 @@ import type { Version } from '../../../model/version.js'
 export const TEXT = 'text/plain; charset=utf-8'
 
 /** A stored file, or a few bytes that were made for the answer. */
-export type Content = ((Archive | PendingArchive) & { readonly publishedAtMs?: number }) | Made
+export type Content = Archive | PendingArchive | Made
 
 export interface Made {
   readonly bytes: Uint8Array | string
@@ -29,8 +29,4 @@ export function infoOf(version: string, publishedAtMs?: number): Made {
   const time =
     publishedAtMs === undefined ? undefined : new Date(publishedAtMs).toISOString().replace(/\.\d+/, '')
   return { bytes: JSON.stringify({ Version: version, Time: time }) }
-}
-
-export function listText(versions: readonly string[]): string {
-  return versions.map((version) => `${version}\n`).join('')
 }

@@ -1,15 +1,17 @@
 import type { UpstreamPackage } from '../../../client/calls/upstream-calls.js'
 import type { Found } from '../../../gateway/cache/package-cache.js'
 import type { GatewayCaller } from '../../../gateway/callers.js'
-import { type Document, makeDocument, textOf } from '../../../gateway/document.js'
+import { type Document, textOf } from '../../../gateway/document.js'
 import type { GatewayParts } from '../../../gateway/gateway.js'
 import { notFound } from '../../../gateway/gateway-error.js'
 import { hasReason, MarketplaceError, undefinedOn } from '../../../model/error.js'
 import type { UpstreamVersion } from '../../../model/upstream-description.js'
+import { SHADOWED } from '../../../model/upstream-package.js'
 import type { Version } from '../../../model/version.js'
-import { fileName, LATEST, type ResolvedQuery, splitFile, type VersionList } from '../model/go-format.js'
-import { GO_VERSIONS, isPseudoVersion, latestAmong } from '../model/go-versions.js'
-import { type Content, infoOf, listText, type Made, type Module, TEXT } from './module.js'
+import { fileName, LATEST, type ResolvedQuery, splitFile } from '../model/go-format.js'
+import { latestAmong } from '../model/go-versions.js'
+import { GO_INDEX_READERS, hostedVersionsOf } from './go-index.js'
+import { type Content, infoOf, type Made, type Module } from './module.js'
 
 export const MISSING_OR_FAILED = ['PACKAGE_NOT_FOUND', 'VERSION_NOT_FOUND', 'UPSTREAM_FAILED'] as const
 
@@ -18,7 +20,7 @@ export class UpstreamModule implements Module {
   readonly #id: { readonly protocol: 'go'; readonly name: string }
 
   constructor(
-    private readonly parts: Pick<GatewayParts, 'upstreams' | 'changes'>,
+    private readonly parts: Pick<GatewayParts, 'readContent' | 'upstreams' | 'changes'>,
     path: string,
     private readonly caller: GatewayCaller,
   ) {
@@ -27,18 +29,16 @@ export class UpstreamModule implements Module {
 
   /** Leaves out the versions that a rule holds back. */
   list(): Promise<Found<Document>> {
-    return this.parts.upstreams.find('list', this.#id, this.caller, async (found) => {
-      const { files = [] } = (await contentOf<VersionList>(found)) ?? {}
-      const hidden = new Set(found.hidden.map(({ version }) => version))
-      await this.#startAgeOf(files.findLast((file) => hidden.has(file)))
-      const shown = [...files, ...found.kept.map(({ version }) => version)].filter(
-        (file) => !hidden.has(file),
+    return this.parts.upstreams.find('list', this.#id, this.caller, async (found, hosted) => {
+      await this.#startAgeOf(
+        found.document && found.hidden.findLast(({ rule }) => rule !== SHADOWED)?.version,
       )
-      const versions = [...new Set(shown)].flatMap((file) => {
-        const { version, kind } = splitFile(file) ?? {}
-        return version !== undefined && kind === 'zip' && !isPseudoVersion(version) ? [version] : []
-      })
-      return makeDocument(TEXT, listText(versions.sort(GO_VERSIONS.compare)))
+      return this.parts.readContent(
+        this.caller,
+        GO_INDEX_READERS.renderGoIndex,
+        hostedVersionsOf(hosted),
+        found,
+      )
     })
   }
 

@@ -39,3 +39,6 @@ export function tileOfVersion(version: string): Tile | undefined {
     ? undefined
     : { level: Number(level), number: Number(number), width: Number(width) }
 }
+
+/** An upstream has a document of this name if it serves the database. */
+export const CHECKSUM_SUPPORT = `${CHECKSUM_DATABASE}@supported`

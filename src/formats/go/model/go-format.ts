@@ -52,6 +52,7 @@ export const GO = defineFileFormat({
   files: {
     versionOf: (name, file) => (name.includes('@') ? undefined : splitFile(file)?.version),
     containerOf: () => undefined,
+    datingFileOf: goModOf,
     // Go reads the `go.mod` of many versions that it then does not use.
     isExemptFromRules: (file) => !file.endsWith('.zip'),
   },
@@ -98,4 +99,10 @@ function normalize(name: string, field: string): string {
     message: `module path ${quoted(name)} is not valid`,
     help: `write one such as example.com/acme/web, with up to ${PATH_LENGTH_MAX} letters, digits and . _ ~ - between slashes`,
   })
+}
+
+/** The time in `.info` is that of the commit, which its author chooses. So the `go.mod` dates a version. */
+function goModOf(file: string): string | undefined {
+  const { version = '', kind } = splitFile(file) ?? {}
+  return kind === 'zip' || kind === 'mod' || kind === 'info' ? fileName(version, 'mod') : undefined
 }

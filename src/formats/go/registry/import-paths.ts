@@ -12,6 +12,7 @@ import { type PackageRef, parsePackageRef } from '../../../model/package-id.js'
 import type { RegistryContext } from '../../../registry/context.js'
 import type { NewFile } from '../../../registry/publish/file-formats.js'
 import { mayAskFor } from '../../../registry/upstream/private-names.js'
+import { unhidingFor } from '../../../registry/upstream/upstream-names.js'
 import type { StateView } from '../../../state/state-view.js'
 import { GO } from '../model/go-format.js'
 import { parentPaths } from '../model/module-path.js'
@@ -100,7 +101,8 @@ function refOf(path: string): PackageRef {
 }
 
 function isPublic(view: StateView, path: string): boolean {
-  return mayAskFor(view, { protocol: 'go', name: path })
+  const of = { protocol: 'go', name: path } as const
+  return mayAskFor(view, of) && unhidingFor(view, of) !== 'merged'
 }
 
 function mayPublish(view: StateView, { signers, receivedMs }: NewFile, path: string): boolean {

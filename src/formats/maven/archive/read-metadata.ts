@@ -5,6 +5,8 @@ import { isMavenVersion } from '../model/maven-versions.js'
 /** What the `maven-metadata.xml` of another repository says. */
 export interface ReadMetadata {
   readonly versions: readonly string[]
+  readonly latest: string | undefined
+  readonly release: string | undefined
   readonly plugins: readonly PluginPrefix[]
   /** Undefined unless it is that of a snapshot with builds. */
   readonly snapshot: SnapshotState | undefined
@@ -31,6 +33,8 @@ export function readMetadata(bytes: Uint8Array): ReadMetadata {
   const buildNumber = textAt(versioning, 'snapshot', 'buildNumber') ?? ''
   return {
     versions: [...new Set(versions.filter(isMavenVersion))],
+    latest: textAt(versioning, 'latest'),
+    release: textAt(versioning, 'release'),
     plugins,
     snapshot: timestamp === undefined ? undefined : { timestamp, buildNumber, files },
     lastUpdated: /^\d{14}$/.exec(textAt(versioning, 'lastUpdated') ?? '')?.[0],

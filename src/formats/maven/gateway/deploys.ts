@@ -31,6 +31,7 @@ import { quoted } from '../../../model/quoted.js'
 import { entriesAtMost } from '../../../runtime/lru-limit.js'
 import { checkFileName } from '../archive/maven-file.js'
 import { type Coordinates, inheritedLicense, type Pom } from '../archive/pom.js'
+import { versionOfFile } from '../model/file-version.js'
 import { MAVEN } from '../model/maven-format.js'
 import {
   type ChecksumAlgorithm,
@@ -38,7 +39,6 @@ import {
   parseMavenPath,
   snapshotNameOf,
   type VersionFile,
-  versionOfFile,
 } from '../model/maven-path.js'
 import { buildOf, formatBuild, SNAPSHOT } from '../model/maven-versions.js'
 import { findInArtifact } from './artifact.js'

@@ -5,16 +5,16 @@ import type { GatewayCaller } from '../../../gateway/callers.js'
 import { sendDocument, textOf } from '../../../gateway/document.js'
 import type { GatewayParts } from '../../../gateway/gateway.js'
 import { notFound } from '../../../gateway/gateway-error.js'
-import { type Archive, sendArchive } from '../../../gateway/package-file.js'
-import { isPendingArchive, type PendingArchive } from '../../../gateway/pending-archive.js'
+import { sendArchive } from '../../../gateway/package-file.js'
+import { allowTimeForBuild, isPendingArchive } from '../../../gateway/pending-archive.js'
 import { hasReason } from '../../../model/error.js'
 import type { PluginPrefix } from '../model/maven-format.js'
 import type { FolderMetadata, MavenPath, VersionFile } from '../model/maven-path.js'
 import { findInArtifact } from './artifact.js'
 import type { Checksums } from './checksums.js'
-import type { HostedFile } from './hosted-artifact.js'
 import type { HostedGroups } from './hosted-groups.js'
-import { folderDocument, type MetadataDocument } from './metadata-document.js'
+import { MAVEN_INDEX_READERS, type MetadataDocument } from './metadata-document.js'
+import type { MavenDownload } from './upstream-artifact.js'
 
 /** Answers the requests for files, metadata and their checksums. */
 export class Downloads {
@@ -44,11 +44,9 @@ export class Downloads {
     reply: FastifyReply,
   ): Promise<FastifyReply> {
     const { parts, checksums } = this
-    const found = await findInArtifact<HostedFile | Archive | PendingArchive>(
-      parts,
-      caller,
-      path.name,
-      (artifact) => artifact.file(path),
+    allowTimeForBuild(reply.request)
+    const found = await findInArtifact<MavenDownload>(parts, caller, path.name, (artifact) =>
+      artifact.file(path),
     )
     if (path.checksum !== undefined) {
       const whole = isPendingArchive(found) ? await found.whole() : found
@@ -56,7 +54,7 @@ export class Downloads {
     }
     const sha1 = isPendingArchive(found) ? undefined : await checksums.sha1IfQuick(caller, found)
     if (sha1 !== undefined) reply.header('x-checksum-sha1', sha1)
-    const { mayChange = false, modifiedAtMs } = found as Partial<HostedFile>
+    const { mayChange = false, modifiedAtMs } = found
     return sendArchive(parts, caller, found, reply, { type: typeOf(path.file), mayChange, modifiedAtMs })
   }
 
@@ -80,7 +78,10 @@ export class Downloads {
     })
     const ofUpstream = found?.item.plugins ?? []
     const added = own.filter(({ prefix }) => !ofUpstream.some((each) => each.prefix === prefix))
-    const item = await folderDocument(found?.item.artifact, [...ofUpstream, ...added])
+    const item = await parts.readContent(caller, MAVEN_INDEX_READERS.renderMavenIndex, name ?? '', {
+      artifact: found?.item.artifact,
+      plugins: [...ofUpstream, ...added],
+    })
     return { item, stale: parts.changes.isStale }
   }
 }

@@ -12,22 +12,18 @@ import { PENDING_KIND } from '../../../model/pending-version.js'
 import { quoted } from '../../../model/quoted.js'
 import { KINDS } from '../archive/maven-file.js'
 import { mainJarOf } from '../archive/plugin-prefix.js'
+import { versionOfFile } from '../model/file-version.js'
 import type { SnapshotFile } from '../model/maven-format.js'
 import { MAVEN, splitName } from '../model/maven-format.js'
-import {
-  isDescriptor,
-  kindOfFile,
-  snapshotNameOf,
-  type VersionFile,
-  versionOfFile,
-} from '../model/maven-path.js'
+import { isDescriptor, kindOfFile, snapshotNameOf, type VersionFile } from '../model/maven-path.js'
 import { baseVersionOf, buildOf } from '../model/maven-versions.js'
 import {
   type FolderDocument,
-  folderDocument,
+  MAVEN_INDEX_READERS,
   type MetadataDocument,
   metadataDocument,
 } from './metadata-document.js'
+import type { ArtifactListing } from './metadata-xml.js'
 import { formatUpdated, snapshotMetadata } from './metadata-xml.js'
 
 /** About what the entry of one file occupies in the cache. */
@@ -59,17 +55,12 @@ export class HostedArtifact {
     this.ref = parsePackageRef(MAVEN.qualifiedName(name))
   }
 
-  /** Lists the versions that are not yanked. */
   metadata(): Promise<Found<FolderDocument>> {
-    return this.#find('maven metadata', (found) => {
-      const offered = offeredIn(found)
-      const versions = offered.map((each) => baseVersionOf(versionOf(each)))
-      const changedAtMs = offered.reduce(
-        (ms, { files = [] }) => Math.max(ms, files.at(-1)?.addedAtMs ?? 0),
-        0,
-      )
-      return folderDocument({ name: this.name, versions, lastUpdated: formatUpdated(changedAtMs) }, [])
-    })
+    return this.#find('maven metadata', (found) =>
+      this.parts.readContent(this.caller, MAVEN_INDEX_READERS.renderMavenIndex, this.name, {
+        artifact: hostedListingOf(found),
+      }),
+    )
   }
 
   /** @throws PACKAGE_NOT_FOUND if it has no build */
@@ -175,6 +166,14 @@ export class HostedArtifact {
       if (hasReason(error, 'PURGED', 'VERSION_DISTRUSTED')) throw error
     })
   }
+}
+
+/** Lists the versions that are not yanked. */
+export function hostedListingOf(found: PackageAnswer): ArtifactListing {
+  const offered = offeredIn(found)
+  const versions = offered.map((each) => baseVersionOf(versionOf(each)))
+  const changedAtMs = offered.reduce((ms, { files = [] }) => Math.max(ms, files.at(-1)?.addedAtMs ?? 0), 0)
+  return { name: MAVEN.nativeName(found.ref), versions, lastUpdated: formatUpdated(changedAtMs) }
 }
 
 function versionOf({ version }: Listed): string {

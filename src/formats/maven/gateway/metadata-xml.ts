@@ -4,19 +4,18 @@ import { escapedHtml } from '../../../gateway/files/escaped-html.js'
 import type { Version } from '../../../model/version.js'
 import type { SnapshotState } from '../model/maven-format.js'
 import { type PluginPrefix, splitName } from '../model/maven-format.js'
-import { MAVEN_VERSIONS, SNAPSHOT } from '../model/maven-versions.js'
+import { MAVEN_VERSIONS } from '../model/maven-versions.js'
+import type { NewestVersions } from '../model/newest-versions.js'
 
 /** An element with a text, or with other elements. One without content is left out. */
 type Element = readonly [name: string, content: string | undefined | readonly Element[]]
 
 /** The versions of an artifact. */
-export interface ArtifactListing {
+export interface ArtifactListing extends NewestVersions {
   /** `GROUP:ARTIFACT` */
   readonly name: string
   /** As their folders are named, in any order. */
   readonly versions: readonly string[]
-  /** Such as `20260131120000`. */
-  readonly lastUpdated: string | undefined
 }
 
 /** Returns the metadata of a folder, which may be that of an artifact, of a group with plugins, or of both. */
@@ -36,11 +35,11 @@ export function folderMetadata(
   return documentOf([...(artifact === undefined ? [] : elementsOf(artifact)), ['plugins', entries]])
 }
 
-function elementsOf({ name, versions: all, lastUpdated }: ArtifactListing): Element[] {
+function elementsOf({ name, versions: all, latest, release, lastUpdated }: ArtifactListing): Element[] {
   const versions = [...new Set(all as readonly Version[])].sort(MAVEN_VERSIONS.compare)
   const versioning: Element[] = [
-    ['latest', versions.at(-1)],
-    ['release', versions.findLast((version) => !version.endsWith(SNAPSHOT))],
+    ['latest', latest],
+    ['release', release],
     ['versions', versions.map((version) => ['version', version])],
     ['lastUpdated', lastUpdated],
   ]

@@ -4,7 +4,8 @@ import { foldName, parsePackageRef } from '../../../model/package-id.js'
 import { namespacesOf, toNamespaceOrPrefix } from '../../../model/prefix-scope.js'
 import type { Version } from '../../../model/version.js'
 import { matchesWrite } from '../../../model/write-filter.js'
-import { parseMavenPath, versionOfFile } from './maven-path.js'
+import { versionOfFile } from './file-version.js'
+import { parseMavenPath } from './maven-path.js'
 import { MAVEN_RANGES, MAVEN_VERSIONS } from './maven-versions.js'
 
 test('only the group makes scopes, and a folded name begins like them', () => {

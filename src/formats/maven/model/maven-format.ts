@@ -1,7 +1,10 @@
 // Apply uses this file, so its results and texts never change.
+
 import { MarketplaceError } from '../../../model/error.js'
 import { defineFileFormat } from '../../../model/file-format.js'
 import { quoted } from '../../../model/quoted.js'
+import { toCachedName } from './changing-file.js'
+import { versionOfFile } from './file-version.js'
 import {
   baseVersionOf,
   isMavenVersion,
@@ -46,11 +49,10 @@ export const MAVEN = defineFileFormat({
   // The builds of a snapshot have a document of their own, whose name ends with that snapshot.
   upstreamNames: /^[\w-]+(\.[\w-]+)*:[A-Za-z0-9][\w.+-]*(\/[A-Za-z0-9][\w.+~-]*-SNAPSHOT)?$/,
   namesInRequest,
-  triesAllUpstreams: true,
   // A token with a blank has its scheme already, as in `Basic dXNlcjpwYXNz`.
   authorization: (token) => (token.includes(' ') ? token : `Bearer ${token}`),
   versionsIn: (document) => (JSON.parse(document) as UpstreamListing).files,
-  files: { versionOf, containerOf: () => undefined },
+  files: { versionOf, containerOf: () => undefined, manifestOf: pomOf },
 })
 
 /** The `maven-metadata.xml` of an upstream, as it is kept in memory. */
@@ -58,6 +60,9 @@ export interface UpstreamListing {
   /** The POM of each version, as `VERSION/FILE`. */
   readonly files: string[]
   readonly plugins: readonly PluginPrefix[]
+  /** The versions that its publishers have deployed last, which need not be the highest. */
+  readonly latest?: string | undefined
+  readonly release?: string | undefined
   /** Only of a snapshot with builds. */
   readonly snapshot?: SnapshotState | undefined
   /** Such as `20260131120000`. */
@@ -116,9 +121,15 @@ function normalize(name: string, field: string): string {
   })
 }
 
-/** @param file as `VERSION/FILE`. One with `SNAPSHOT` in its name changes, so a cache cannot hold it */
+/** @param file as `VERSION/FILE`. One with `SNAPSHOT` in its name changes: see `changing-file.ts` */
 function versionOf(_: string, file: string): string | undefined {
   const [version = '', name = '', ...more] = file.split('/')
   const mayChange = version.endsWith('SNAPSHOT') && name.includes('SNAPSHOT')
   return isMavenVersion(version) && isFileName(name) && more.length === 0 && !mayChange ? version : undefined
+}
+
+/** Returns the POM of the release or the build that a file belongs to. Both are named as the cache names them. */
+export function pomOf(name: string, path: string): string {
+  const [folder = '', file = ''] = path.split('/')
+  return toCachedName(`${folder}/${splitName(name).artifactId}-${versionOfFile({ folder, file })}.pom`)
 }

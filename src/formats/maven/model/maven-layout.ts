@@ -1,6 +1,7 @@
 import type { OldLayout } from '../../../model/old-layout.js'
+import { versionOfFile } from './file-version.js'
 import { MAVEN } from './maven-format.js'
-import { parseMavenPath, versionOfFile } from './maven-path.js'
+import { parseMavenPath } from './maven-path.js'
 
 export const MAVEN_LAYOUT: OldLayout = {
   base: MAVEN.basePath,

@@ -65,15 +65,6 @@ export function groupAt(folders: readonly string[]): string | undefined {
   return folders.length > 0 && folders.every((each) => /^[\w-]+$/.test(each)) ? folders.join('.') : undefined
 }
 
-/** Returns the version of a file: its folder, or the build that its name has. It is the snapshot itself if the name has none. */
-export function versionOfFile({ folder, file }: Pick<VersionFile, 'folder' | 'file'>): string {
-  if (!folder.endsWith(SNAPSHOT)) return folder
-  const base = folder.slice(0, -SNAPSHOT.length)
-  const build = /-\d{8}\.\d{6}-\d{1,9}(?=[.-]|$)/.exec(file)
-  const isOfBase = build !== null && file.slice(0, build.index).endsWith(`-${base}`)
-  return isOfBase ? base + build[0] : folder
-}
-
 /** What tells the files of one version apart. */
 export interface FileKind {
   /** Such as `sources`. Empty if it has none. */

@@ -16,6 +16,7 @@ import { toTagName } from '../../../model/tag-name.js'
 import { parseVersion } from '../../../model/version.js'
 import { strongestHash } from '../../../upstream/integrity.js'
 import { deprecationOf } from '../gateway/deprecation.js'
+import { packumentAddress } from '../upstream/npm-adapter.js'
 
 const PAGE_ENTRIES = 250
 
@@ -45,7 +46,7 @@ export class NpmSource implements Source {
 
   async read(name: string): Promise<SourcePackage> {
     const ref = this.refOf(name)
-    const document = asTable(jsonIn(await this.server.packageDocument(npmNameOf(ref))))
+    const document = asTable(jsonIn(await this.server.packageDocument(packumentAddress(npmNameOf(ref)))))
     const versions = tableOf(document, 'versions')
     if (versions === undefined)
       throw new SourceTrouble({

@@ -3,27 +3,22 @@ import { isUpstreamPackageName } from '../../../access/upstream/upstream-names.j
 import { type Found, PackageAbsent } from '../../../gateway/cache/package-cache.js'
 import { findOnEitherSide } from '../../../gateway/cache/upstream-cache.js'
 import type { GatewayCaller } from '../../../gateway/callers.js'
-import { type Document, makeDocument, sendDocument, textOf } from '../../../gateway/document.js'
+import { type Document, sendDocument } from '../../../gateway/document.js'
 import type { GatewayParts } from '../../../gateway/gateway.js'
 import { notFound, throwTakedownOr } from '../../../gateway/gateway-error.js'
 import { type Archive, askForVersion, findArchive, sendArchive } from '../../../gateway/package-file.js'
 import type { PendingArchive } from '../../../gateway/pending-archive.js'
 import type { AskedName } from '../../../gateway/public-urls.js'
 import type { PackageAnswer } from '../../../interface/registry.js'
-import { MarketplaceError } from '../../../model/error.js'
+import { MarketplaceError, undefinedOn } from '../../../model/error.js'
 import { foldName, npmNameOf, type PackageRef } from '../../../model/package-id.js'
+import { LATEST_TAG } from '../../../model/tag-name.js'
+import type { PackumentPart } from './npm-index.js'
+import { NPM_INDEX_READERS, SHORT_TYPE } from './npm-index.js'
 import { parseNpmName, versionInTarball } from './npm-name.js'
 import { isOwnerCommand, ownerNames, withMaintainers } from './owner-list.js'
-import { packumentOf } from './packument.js'
 import { frameTarball } from './tarball-framing.js'
 import { UpstreamNpmPackage } from './upstream-package.js'
-
-const SHORT_TYPE = 'application/vnd.npm.install-v1+json'
-
-interface Packument {
-  readonly 'dist-tags': Readonly<Record<string, string>>
-  readonly versions: Readonly<Record<string, object>>
-}
 
 interface Named {
   readonly Params: { readonly name: string }
@@ -31,19 +26,25 @@ interface Named {
 
 /** Reading packages of this registry, and of those behind it: documents, single versions, tags and archives. */
 export function packageRoutes(app: FastifyInstance, parts: GatewayParts): void {
-  app.get<Named>('/:name', async (request, reply) => {
+  app.get<Named & { Querystring: { write?: string } }>('/:name', async (request, reply) => {
     const short = (request.headers.accept ?? '').includes(SHORT_TYPE)
     const { name } = request.params
     const caller = parts.callerOf(request)
     const asked = asAsked(parts, request)
+    const findOwn = async () => {
+      const own = await findOwnDocument(asked, name, caller, short)
+      if (short || !isOwnerCommand(request)) return own
+      const names = await ownerNames(parts, request, parseNpmName(name))
+      return { ...own, item: await withMaintainers(own.item, names) }
+    }
     const found = await findOnEitherSide(parts, caller, ownRefOf(name), {
-      own: async () => {
-        const own = await findOwnDocument(asked, name, caller, short)
-        if (short || !isOwnerCommand(request)) return own
-        const names = await ownerNames(parts, request, parseNpmName(name))
-        return { ...own, item: await withMaintainers(own.item, names) }
+      own: findOwn,
+      upstream: async () => {
+        // A command that changes the package sends the document back, and can change only own versions.
+        const isForChange = request.query.write === 'true' || request.headers['npm-command'] === 'owner'
+        const own = isForChange && (await findOwn().catch(undefinedOn('PACKAGE_NOT_FOUND')))
+        return own || new UpstreamNpmPackage(asked, name, caller).document(short)
       },
-      upstream: () => new UpstreamNpmPackage(asked, name, caller).document(typeOf(short), short),
     })
     return sendDocument(request, reply, found)
   })
@@ -54,9 +55,7 @@ export function packageRoutes(app: FastifyInstance, parts: GatewayParts): void {
     const ref = ownRefOf(name)
     const explain = (error: unknown) =>
       throwTakedownOr(error, () => ref && askForVersion(parts, caller, ref, version))
-    const found = await readPackument(asAsked(parts, request), caller, name).catch(explain)
-    const key = ownField(found['dist-tags'], version) ?? version
-    const manifest = ownField(found.versions, key) ?? ownField(found.versions, key.replace(/^v|\+.*/g, ''))
+    const { manifest } = await readPackument(asAsked(parts, request), caller, name, version).catch(explain)
     if (manifest === undefined) {
       // A rule may hold it back, and then the refusal names it.
       await findOnEitherSide<unknown>(parts, caller, ref, {
@@ -91,7 +90,7 @@ export function packageRoutes(app: FastifyInstance, parts: GatewayParts): void {
   })
 
   app.get<Named>('/-/package/:name/dist-tags', async (request) => {
-    return (await readPackument(parts, parts.callerOf(request), request.params.name))['dist-tags']
+    return (await readPackument(parts, parts.callerOf(request), request.params.name, LATEST_TAG)).tags
   })
 }
 
@@ -116,11 +115,6 @@ function ownRefOf(name: string): PackageRef | undefined {
   }
 }
 
-/** A client can ask for a version `constructor`, which every object inherits. */
-function ownField<T>(fields: Readonly<Record<string, T>>, name: string): T | undefined {
-  return Object.hasOwn(fields, name) ? fields[name] : undefined
-}
-
 function absentHere(name: string): PackageAbsent {
   return new PackageAbsent(notFound(`there is no package ${name}`, 'check the name'))
 }
@@ -128,10 +122,6 @@ function absentHere(name: string): PackageAbsent {
 /** Returns the parts with the name that a request has asked for in each link. */
 function asAsked(parts: GatewayParts, request: AskedName): GatewayParts {
   return { ...parts, url: (path) => parts.url(path, request) }
-}
-
-function typeOf(short: boolean): string {
-  return short ? SHORT_TYPE : 'application/json'
 }
 
 /** Returns the document of a package, from the cache if nothing has changed. @throws PACKAGE_NOT_FOUND */
@@ -155,13 +145,19 @@ export async function findDocument(
           'check the spelling',
         )
       const readme = short ? undefined : await readmeOf(found, caller)
-      const document = packumentOf(found, { registryUrl, short, readme })
+      const document = await parts.readContent(
+        caller,
+        NPM_INDEX_READERS.renderNpmIndex,
+        npmNameOf(ref),
+        { hosted: found, readme },
+        { registryUrl, short },
+      )
       if (document === undefined)
         throw notFound(
           `${npmNameOf(ref)} has no version that npm can install`,
           'its versions are yanked or taken down, or were published without a package.json',
         )
-      return makeDocument(typeOf(short), JSON.stringify(document))
+      return document
     },
   )
 }
@@ -182,10 +178,15 @@ async function readmeOf(
 }
 
 /** Reads the document of a package of this registry, or of one behind it. @throws PACKAGE_NOT_FOUND, UPSTREAM_REFUSED, UPSTREAM_FAILED */
-async function readPackument(parts: GatewayParts, caller: GatewayCaller, name: string): Promise<Packument> {
+async function readPackument(
+  parts: GatewayParts,
+  caller: GatewayCaller,
+  name: string,
+  version: string,
+): Promise<PackumentPart> {
   const { item } = await findOnEitherSide(parts, caller, ownRefOf(name), {
     own: () => findOwnDocument(parts, name, caller, false),
-    upstream: () => new UpstreamNpmPackage(parts, name, caller).document(typeOf(false), false),
+    upstream: () => new UpstreamNpmPackage(parts, name, caller).document(false),
   })
-  return JSON.parse(await textOf(item)) as Packument
+  return parts.readContent(caller, NPM_INDEX_READERS.findInPackument, item.compressed, version)
 }

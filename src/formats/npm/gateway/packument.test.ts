@@ -10,7 +10,8 @@ import { parsePackageId, parsePackageRef } from '../../../model/package-id.js'
 import { toTagName } from '../../../model/tag-name.js'
 import { parseVersion } from '../../../model/version.js'
 import { integrityOf } from '../../../trust/npm-signature.js'
-import { packumentOf } from './packument.js'
+import type { PackumentForm } from './listed-package.js'
+import * as index from './npm-index.js'
 
 const SHA256 = 'a'.repeat(64) as Digest
 const EMPTY_NPM: NpmIndexMetadata = {
@@ -253,3 +254,7 @@ test('time.modified is the time of the last change of any kind', () => {
     time: { created: '1970-01-01T00:00:01.000Z', modified: '1970-01-01T00:00:09.000Z' },
   })
 })
+
+function packumentOf(hosted: index.PackumentSides['hosted'], options: PackumentForm & { readme?: string }) {
+  return index.packumentOf('', { hosted, readme: options.readme }, options)
+}

@@ -9,8 +9,7 @@ import { npmNameOf, type PackageId } from '../../../model/package-id.js'
 import { isPrerelease, versionIdentity } from '../../../model/version.js'
 import { integrityOf, npmSignedText } from '../../../trust/npm-signature.js'
 import { namesInstallScript, type VersionFields } from './abbreviated-version.js'
-import type { ListedPackage, PackumentForm } from './listed-package.js'
-import { renderPackument } from './listed-package.js'
+import type { ListedPackage } from './listed-package.js'
 import { npmKeyId } from './npm-key.js'
 import { revisionOf } from './package-revision.js'
 
@@ -39,16 +38,12 @@ const HOISTED = [
   'readmeFilename',
 ] as const
 
-export interface PackumentOptions extends PackumentForm {
-  readonly readme?: string | undefined
-}
-
 /**
  * Returns what npm clients read about a package. Yanked versions are left out, since npm knows only versions that can be installed; lock files
  * still get their archives.
  * @returns undefined if npm can install no version
  */
-export function packumentOf(found: PackageAnswer, options: PackumentOptions): object | undefined {
+export function hostedListing(found: PackageAnswer, readme = ''): ListedPackage | undefined {
   const versions = found.versions.flatMap(installable)
   const newest =
     versions.findLast(({ version }) => !isPrerelease(version.metadata.id.version)) ?? versions.at(-1)
@@ -58,7 +53,7 @@ export function packumentOf(found: PackageAnswer, options: PackumentOptions): ob
   const times = versions.map(({ version }) => version.publishedAtMs)
   const modified = isoTime(Math.max(found.changedAtMs ?? 0, ...times))
   const published = versions.map(({ key, version }) => [key, isoTime(version.publishedAtMs)] as const)
-  const listed: ListedPackage = {
+  return {
     name,
     versions: new Map(versions.map((each) => [each.key, versionDocument(name, each, maintainers)])),
     tags: Object.fromEntries(found.tags.map((tag) => [tag.name, versionIdentity(tag.version)])),
@@ -68,11 +63,10 @@ export function packumentOf(found: PackageAnswer, options: PackumentOptions): ob
       _rev: revisionOf(found),
       maintainers,
       ...Object.fromEntries(HOISTED.map((field) => [field, latest?.[field]])),
-      readme: options.readme ?? '',
+      readme,
       users: {},
     }),
   }
-  return renderPackument(listed, options)
 }
 
 function installable({

@@ -1,16 +1,16 @@
 import type { UpstreamPackage } from '../../../client/calls/upstream-calls.js'
 import type { Found } from '../../../gateway/cache/package-cache.js'
-import { whyIncomplete } from '../../../gateway/cache/upstream-cache.js'
 import type { GatewayCaller } from '../../../gateway/callers.js'
-import { type Document, makeDocument, textOf } from '../../../gateway/document.js'
+import type { Document } from '../../../gateway/document.js'
 import type { GatewayParts } from '../../../gateway/gateway.js'
 import { notFound } from '../../../gateway/gateway-error.js'
 import type { Archive } from '../../../gateway/package-file.js'
 import type { PendingArchive } from '../../../gateway/pending-archive.js'
 import { tarballName } from './listed-package.js'
-import { highestOf, upstreamPackumentOf } from './upstream-packument.js'
+import { NPM_INDEX_READERS } from './npm-index.js'
+import { highestOf } from './upstream-packument.js'
 
-type Parts = Pick<GatewayParts, 'upstreams' | 'url'>
+type Parts = Pick<GatewayParts, 'readContent' | 'upstreams' | 'url'>
 
 /** Packages of upstream npm registries, as those write their names. */
 export class UpstreamNpmPackage {
@@ -21,20 +21,23 @@ export class UpstreamNpmPackage {
   ) {}
 
   /** @throws PACKAGE_NOT_FOUND, UPSTREAM_FAILED; UPSTREAM_REFUSED if rules hold all versions back */
-  document(type: string, short: boolean): Promise<Found<Document>> {
+  document(short: boolean): Promise<Found<Document>> {
     const { parts, name } = this
     const registryUrl = parts.url('/npm')
     return parts.upstreams.find(
       `${short ? 'short' : 'full'} ${registryUrl}`,
       this.#id,
       this.caller,
-      async (found) => {
-        const text = found.document && (await textOf({ compressed: found.document }))
-        const document = upstreamPackumentOf(name, found, { text, registryUrl, short })
-        const shown = document ?? (await this.#refuseAll(found))
-        // Nobody knows which version is the latest, so no tool may be told.
-        const tags = whyIncomplete(found) !== undefined && { 'dist-tags': {} }
-        return makeDocument(type, JSON.stringify({ ...shown, ...tags }))
+      async (upstream, hosted) => {
+        const reader = NPM_INDEX_READERS.renderNpmIndex
+        const document = await parts.readContent(
+          this.caller,
+          reader,
+          name,
+          { hosted, upstream },
+          { registryUrl, short },
+        )
+        return document ?? this.#refuseAll(upstream)
       },
     )
   }

@@ -1,5 +1,17 @@
+import { gzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
-import { upstreamPackumentOf } from './upstream-packument.js'
+import type { UpstreamListingParts } from '../../../gateway/index-entries.js'
+import type { PackumentForm } from './listed-package.js'
+import { packumentOf } from './npm-index.js'
+
+function upstreamPackumentOf(
+  name: string,
+  lists: Pick<UpstreamListingParts, 'hidden' | 'kept'>,
+  { text, ...form }: PackumentForm & { text: string | undefined },
+) {
+  const document = text === undefined ? undefined : gzipSync(text)
+  return packumentOf(name, { upstream: { ...lists, document, yanked: [] } }, form)
+}
 
 const manifest = (version: string, more: object = {}) => ({ name: '@a.b/Web', version, ...more })
 const document = {

@@ -1,8 +1,9 @@
-import type { KeptUpstreamVersion, UpstreamPackage } from '../../../client/calls/upstream-calls.js'
+import type { KeptUpstreamVersion } from '../../../client/calls/upstream-calls.js'
+import type { UpstreamListingParts } from '../../../gateway/index-entries.js'
+import { indexEntries, parsedDocument } from '../../../gateway/index-entries.js'
 import { LATEST_TAG } from '../../../model/tag-name.js'
 import { compareVersionParts, splitVersion } from '../../../model/version.js'
-import type { ListedPackage, PackumentForm } from './listed-package.js'
-import { renderPackument } from './listed-package.js'
+import type { ListedPackage } from './listed-package.js'
 
 /** What another registry says about a version. Everything that is not named here is passed on. */
 interface UpstreamPackumentVersion {
@@ -18,30 +19,18 @@ interface UpstreamPackument {
   readonly [field: string]: unknown
 }
 
-export interface UpstreamPackumentOptions extends PackumentForm {
-  /** The document of the upstream. Absent if it does not answer. */
-  readonly text: string | undefined
-}
-
-/**
- * Returns what npm clients read about a package of another registry. Versions that a rule hides are left out, and those that are kept here are
- * added.
- * @returns undefined if that leaves no version
- */
-export function upstreamPackumentOf(
-  name: string,
-  { hidden, kept }: Pick<UpstreamPackage, 'hidden' | 'kept'>,
-  { text, ...form }: UpstreamPackumentOptions,
-): object | undefined {
-  const document: UpstreamPackument = text === undefined ? { versions: {} } : JSON.parse(text)
+/** Returns what npm clients read about a package of another registry; undefined if no version is left. npm knows no yanks. */
+export function upstreamListing(name: string, found: UpstreamListingParts): ListedPackage | undefined {
+  const { hidden, kept } = found
+  const document = parsedDocument<UpstreamPackument>(found) ?? { versions: {} }
   const { versions: given, time, 'dist-tags': tags, ...rest } = document
+  const listed = indexEntries(found, Object.entries(given)).filter(({ state }) => state === 'listed')
+  if (listed.length === 0) return undefined
+  const versions = new Map(listed.map(({ file, metadata }) => [file, metadata]))
   const held = new Set(hidden.map(({ version }) => version))
-  const all = [...Object.entries(given), ...kept.map(keptEntry)].filter(([version]) => !held.has(version))
-  if (all.length === 0) return undefined
-  const versions = new Map(all)
   // The document has the readme of the latest version.
   const isGone = hidden.some(({ version, rule }) => rule === 'takedown' && version === tags?.[LATEST_TAG])
-  const listed: ListedPackage = {
+  return {
     name,
     versions,
     tags: tags ?? {},
@@ -49,11 +38,6 @@ export function upstreamPackumentOf(
     time: timesOf(time ?? {}, kept, held),
     details: () => ({ ...rest, ...(isGone && { readme: '' }) }),
   }
-  return renderPackument(listed, form)
-}
-
-function keptEntry({ version, manifest }: KeptUpstreamVersion): [string, UpstreamPackumentVersion] {
-  return [version, JSON.parse(manifest) as UpstreamPackumentVersion]
 }
 
 function timesOf(

@@ -13,6 +13,7 @@ export const NPM: PackageManagerFormat = {
   noun: 'package',
   hasScopes: true,
   hasTags: true,
+  listsYanked: false,
   upstreamNames: /^(@[A-Za-z0-9._~-]+\/(?!\.{1,2}$)[A-Za-z0-9._~-]+|[A-Za-z0-9~-][A-Za-z0-9._~-]*)$/,
   // A token with a blank has its scheme already, as in `Basic dXNlcjpwYXNz`.
   authorization: (token) => (token.includes(' ') ? token : `Bearer ${token}`),

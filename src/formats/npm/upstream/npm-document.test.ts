@@ -10,7 +10,7 @@ const version = (text: string, fields: object = {}) => ({
 })
 function read(versions: object, more: object = {}) {
   const body = Buffer.from(JSON.stringify({ name: 'web', versions, ...more }))
-  const { document, versions: offered } = readNpmDocument(body, '', 'web', 1_000_000)
+  const { document, versions: offered } = readNpmDocument({ body, encoding: '', type: '', url: '' }, 'web')
   return { document, offered, whole: JSON.parse(zlib.gunzipSync(document).toString()) }
 }
 

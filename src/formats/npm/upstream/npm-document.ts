@@ -1,21 +1,17 @@
-import { gunzipSync, gzipSync } from 'node:zlib'
-import { documentText } from '../../../upstream/document-text.js'
+import { unpackedText } from '../../../runtime/content/expansion.js'
+import type { ReceivedDocument } from '../../../upstream/document-text.js'
+import { documentText, jsonDocument } from '../../../upstream/document-text.js'
+import { integrityFromHex } from '../../../upstream/integrity.js'
 import type { MergedPart, OfferedVersion, ReadDocument, Source } from '../../../upstream/upstream-document.js'
 
 /**
  * Reads the document of an npm package, and keeps all of it but versions that nobody could install.
- * @param body as received, compressed as `encoding` says
  */
-export function readNpmDocument(
-  body: Uint8Array,
-  encoding: string,
-  name: string,
-  textBytesMax: number,
-): ReadDocument {
+export function readNpmDocument(answer: ReceivedDocument, name: string): ReadDocument {
   type Fields = Readonly<Record<string, unknown>>
   const isObject = (value: unknown): value is Fields =>
     typeof value === 'object' && value !== null && !Array.isArray(value)
-  const text = documentText(body, encoding, textBytesMax)
+  const text = documentText(answer)
   let given: unknown
   try {
     given = JSON.parse(text)
@@ -61,18 +57,20 @@ export function readNpmDocument(
   const document: Record<string, unknown> = { ...given, versions }
   // Readers list the entries of these, and a text would give one for each character.
   for (const field of ['time', 'dist-tags']) if (!isObject(document[field])) delete document[field]
-  // A copy: zlib returns a part of a larger buffer, and all of that would be sent and kept.
-  return { document: new Uint8Array(gzipSync(JSON.stringify(document))), versions: offered }
+  return { document: jsonDocument(document), versions: offered }
 }
 
 /** Finds out where a version is. */
-export function findNpmSource(document: Uint8Array, version: string): Source | undefined {
-  const { versions } = JSON.parse(gunzipSync(document).toString())
+export function findNpmSource(
+  document: Uint8Array,
+  version: string,
+): (Source & { readonly url: string }) | undefined {
+  const { versions } = JSON.parse(unpackedText(document))
   const manifest = Object.hasOwn(versions, version) ? versions[version] : undefined
   if (manifest === undefined) return undefined
   const { tarball, integrity, shasum } = manifest.dist
   const isHash = typeof shasum === 'string' && /^[0-9a-f]{40}$/i.test(shasum)
-  const sha1 = isHash ? `sha1-${Buffer.from(shasum, 'hex').toString('base64')}` : ''
+  const sha1 = isHash ? integrityFromHex('sha1', shasum) : ''
   // What is kept with the archive goes through the log. Large fields that no installer reads stay out, such as a readme.
   const fieldBytesMax = 16 * 1024
   const isKept = ([field, value]: [string, unknown]) =>
@@ -89,7 +87,7 @@ export function findNpmSource(document: Uint8Array, version: string): Source | u
 
 /** Everything but versions and their times comes from the first document, also the tags. */
 export function mergeNpmDocuments(parts: readonly MergedPart[]): Uint8Array {
-  const documents = parts.map(({ document }) => JSON.parse(gunzipSync(document).toString()))
+  const documents = parts.map(({ document }) => JSON.parse(unpackedText(document)))
   const entriesOf = (field: string) =>
     parts.flatMap(({ versions }, at) => versions.map((version) => [version, documents[at][field]?.[version]]))
   const merged = {
@@ -97,5 +95,5 @@ export function mergeNpmDocuments(parts: readonly MergedPart[]): Uint8Array {
     versions: Object.fromEntries(entriesOf('versions')),
     time: { ...documents[0].time, ...Object.fromEntries(entriesOf('time')) },
   }
-  return new Uint8Array(gzipSync(JSON.stringify(merged)))
+  return jsonDocument(merged)
 }

@@ -1,4 +1,5 @@
-import { gunzipSync, gzipSync } from 'node:zlib'
+import { unpackedText } from '../../../runtime/content/expansion.js'
+import { jsonDocument } from '../../../upstream/document-text.js'
 
 /**
  * Returns the document of an npm package with only the fields that the first releases passed on, for callers that accept no large answers.
@@ -10,7 +11,7 @@ export function reduceNpmDocument(document: Uint8Array): Uint8Array {
     Object.fromEntries(Object.entries(from as Fields).filter(([name]) => names.test(name)))
   const ofVersion =
     /^(name|version|(optional|peer|bundled?)?[dD]ependencies|peerDependenciesMeta|bin|directories|engines|os|cpu|libc|deprecated|_hasShrinkwrap|hasInstallScript|description|funding|license)$/
-  const given = JSON.parse(gunzipSync(document).toString())
+  const given = JSON.parse(unpackedText(document))
   const versions = Object.entries<Fields>(given.versions).map(([version, manifest]) => {
     const scripts = pick(Object(manifest.scripts), /^(pre|post)?install$/)
     const dist = pick(manifest.dist, /^(integrity|shasum|fileCount|unpackedSize|signatures)$/)
@@ -18,5 +19,5 @@ export function reduceNpmDocument(document: Uint8Array): Uint8Array {
     return [version, { ...pick(manifest, ofVersion), ...(installs && { hasInstallScript: true }), dist }]
   })
   const reduced = { ...given, users: undefined, versions: Object.fromEntries(versions) }
-  return new Uint8Array(gzipSync(JSON.stringify(reduced)))
+  return jsonDocument(reduced)
 }

@@ -3,10 +3,14 @@ import { completeNames, readListing } from '../../../cli/moving/listing.js'
 import type { Source, SourceNames, SourcePackage, SourceVersion } from '../../../cli/moving/source.js'
 import { SourceServer, SourceTrouble } from '../../../cli/moving/source-server.js'
 import { type PackageRef, parsePackageRef } from '../../../model/package-id.js'
+import type { Table } from '../../../model/table.js'
+import { unpackedText } from '../../../runtime/content/expansion.js'
+import type { DocumentRequests } from '../../../upstream/document-requests.js'
 import { strongestHash } from '../../../upstream/integrity.js'
+import { failUnusable } from '../../../upstream/look-up.js'
 import { NUGET, NUPKG } from '../model/nuget-format.js'
-import { fetchJson, resourcesOf, tablesOf } from '../upstream/feed.js'
-import { type RemoteEntry, readRegistration } from '../upstream/registration.js'
+import { feedText, fetchFeedBody, parseFeedJson, resourcesOf, tablesOf } from '../upstream/feed.js'
+import { fetchRegistration, type RemoteEntry } from '../upstream/registration.js'
 
 const PAGE_ENTRIES = 100
 
@@ -39,8 +43,9 @@ class NugetSource implements Source {
 
   async read(name: string): Promise<SourcePackage> {
     const ref = this.refOf(name)
-    const entries = await this.server.ask((requests) => readRegistration(NUGET.nativeName(ref), requests))
-    if (!entries?.length)
+    const found = await this.server.ask((requests) => fetchRegistration(NUGET.nativeName(ref), requests))
+    const entries: RemoteEntry[] = found === undefined ? [] : JSON.parse(unpackedText(found.document))
+    if (entries.length === 0)
       throw new SourceTrouble({
         reason: 'PACKAGE_NOT_FOUND',
         message: `${this.server.base} has no version of ${name}`,
@@ -55,6 +60,15 @@ class NugetSource implements Source {
       maintainers: [],
       refused: [],
     }
+  }
+}
+
+async function fetchJson(requests: DocumentRequests, url: string): Promise<Table | undefined> {
+  const body = await fetchFeedBody(requests, url)
+  try {
+    return body && parseFeedJson(feedText(body))
+  } catch (cause) {
+    return failUnusable(requests, 'its search')(cause as Error)
   }
 }
 

@@ -1,16 +1,17 @@
-import type { KeptUpstreamVersion, UpstreamPackage } from '../../../client/calls/upstream-calls.js'
+import type { UpstreamPackage } from '../../../client/calls/upstream-calls.js'
 import type { Found } from '../../../gateway/cache/package-cache.js'
 import type { GatewayCaller } from '../../../gateway/callers.js'
-import { type Document, textOf } from '../../../gateway/document.js'
+import type { Document } from '../../../gateway/document.js'
+import { onlyFilesOf } from '../../../gateway/files/only-file.js'
 import type { GatewayParts } from '../../../gateway/gateway.js'
 import type { Archive } from '../../../gateway/package-file.js'
 import type { PendingArchive } from '../../../gateway/pending-archive.js'
 import type { Version } from '../../../model/version.js'
-import type { CatalogEntry } from '../model/catalog-entry.js'
 import { cachedName } from '../model/nuget-format.js'
-import { NUGET_VERSIONS } from '../model/nuget-versions.js'
-import { registrationDocument, versionsDocument } from './feed-documents.js'
 import type { FeedPackage } from './feed-package.js'
+import type { HostedPackage } from './hosted-package.js'
+import type { NugetIndex } from './nuget-index.js'
+import { NUGET_INDEX_READERS } from './nuget-index.js'
 
 /** A package of the upstreams. All methods throw PACKAGE_NOT_FOUND, UPSTREAM_REFUSED or UPSTREAM_FAILED. */
 export class CachedPackage implements FeedPackage {
@@ -18,23 +19,40 @@ export class CachedPackage implements FeedPackage {
 
   /** @param name in lower case */
   constructor(
-    private readonly parts: Pick<GatewayParts, 'upstreams'>,
+    private readonly parts: Pick<GatewayParts, 'readContent' | 'upstreams'>,
     name: string,
     private readonly caller: GatewayCaller,
+    private readonly own: Pick<HostedPackage, 'entriesOf'>,
   ) {
     this.#id = { protocol: 'nuget', name }
   }
 
   versions(): Promise<Found<Document>> {
-    return this.parts.upstreams.find('versions', this.#id, this.caller, async (found) =>
-      versionsDocument((await this.#entriesIn(found)).map(({ version }) => version)),
-    )
+    return this.parts.upstreams.find('versions', this.#id, this.caller, async (found, hosted) => {
+      const own = hosted === undefined ? [] : onlyFilesOf(hosted).map(({ version }) => version)
+      const index = await this.parts.readContent(
+        this.caller,
+        NUGET_INDEX_READERS.renderNugetVersions,
+        own,
+        found,
+      )
+      return this.#unlessAllHeld(index, found)
+    })
   }
 
   registration(base: string): Promise<Found<Document>> {
-    return this.parts.upstreams.find(`registration ${base}`, this.#id, this.caller, async (found) =>
-      registrationDocument(base, this.#id.name, await this.#entriesIn(found)),
-    )
+    return this.parts.upstreams.find(`registration ${base}`, this.#id, this.caller, async (found, hosted) => {
+      const own = hosted === undefined ? [] : await this.own.entriesOf(hosted)
+      const index = await this.parts.readContent(
+        this.caller,
+        NUGET_INDEX_READERS.renderRegistration,
+        base,
+        this.#id.name,
+        own,
+        found,
+      )
+      return this.#unlessAllHeld(index, found)
+    })
   }
 
   /** @throws also VERSION_NOT_FOUND, HASH_MISMATCH, PURGED */
@@ -42,24 +60,11 @@ export class CachedPackage implements FeedPackage {
     return this.parts.upstreams.archive(this.#id, cachedName(version), this.caller)
   }
 
-  /** Lists the versions that no rule holds back, the lowest first. One that the upstream has withdrawn is unlisted. */
-  async #entriesIn({ document, kept, yanked, hidden }: UpstreamPackage): Promise<CatalogEntry[]> {
-    const given: CatalogEntry[] = document ? JSON.parse(await textOf({ compressed: document })) : []
-    const entryOf = ({ manifest }: KeptUpstreamVersion): CatalogEntry => JSON.parse(manifest)
-    const all = [
-      ...given,
-      ...kept.map(entryOf),
-      ...yanked.map((each) => ({ ...entryOf(each), listed: false })),
-    ]
-    const byFile = new Map(all.map((entry) => [cachedName(entry.version), entry]))
-    const sorted = [...byFile.values()].sort((one, other) =>
-      NUGET_VERSIONS.compare(one.version, other.version),
-    )
-    const held = new Set(hidden.map(({ version }) => version))
-    const shown = sorted.filter(({ version }) => !held.has(cachedName(version)))
-    const highest = sorted.at(-1)
-    // The refusal of a download names the rule.
-    if (shown.length === 0 && highest !== undefined) await this.file(highest.version)
-    return shown
+  /** The refusal of a download names the rule. */
+  async #unlessAllHeld(index: NugetIndex, { hidden }: UpstreamPackage): Promise<Document> {
+    const last = hidden.at(-1)
+    if (index.versionCount === 0 && last !== undefined)
+      await this.parts.upstreams.fetch(this.#id, last.version, this.caller)
+    return index
   }
 }

@@ -1,5 +1,5 @@
 // The documents of protocol 3: https://learn.microsoft.com/nuget/api/overview. `base` is the address of the feed, up to `/v3`.
-import { type Document, makeDocument } from '../../../gateway/document.js'
+import { type Document, renderedDocument } from '../../../gateway/document.js'
 import type { CatalogEntry, DependencyGroup } from '../model/catalog-entry.js'
 import { isDependencyRange } from '../model/dependency-range.js'
 import { contentPath } from '../model/nuget-format.js'
@@ -35,8 +35,8 @@ export function serviceIndex(base: string): object {
 }
 
 /** @param versions the lowest first */
-export function versionsDocument(versions: readonly string[]): Promise<Document> {
-  return makeDocument(JSON_TYPE, JSON.stringify({ versions: versions.map((each) => each.toLowerCase()) }))
+export function versionsDocument(versions: readonly string[]): Document {
+  return renderedDocument(JSON_TYPE, JSON.stringify({ versions: versions.map((each) => each.toLowerCase()) }))
 }
 
 export function registrationUrl(base: string, id: string, version = 'index'): string {
@@ -44,11 +44,7 @@ export function registrationUrl(base: string, id: string, version = 'index'): st
 }
 
 /** All its pages are inside it. @param entries the lowest first */
-export function registrationDocument(
-  base: string,
-  id: string,
-  entries: readonly ListedEntry[],
-): Promise<Document> {
+export function registrationDocument(base: string, id: string, entries: readonly ListedEntry[]): Document {
   const url = registrationUrl(base, id)
   const pages = []
   for (let from = 0; from < entries.length; from += PAGE_VERSIONS) {
@@ -64,7 +60,7 @@ export function registrationDocument(
       items,
     })
   }
-  return makeDocument(JSON_TYPE, JSON.stringify({ '@id': url, count: pages.length, items: pages }))
+  return renderedDocument(JSON_TYPE, JSON.stringify({ '@id': url, count: pages.length, items: pages }))
 }
 
 export type Leaf = ReturnType<typeof leafOf>

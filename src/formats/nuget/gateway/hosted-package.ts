@@ -9,13 +9,14 @@ import {
   onlyFilesOf,
 } from '../../../gateway/files/only-file.js'
 import type { GatewayParts } from '../../../gateway/gateway.js'
+import type { PackageAnswer } from '../../../interface/registry.js'
 import type { PackageRef } from '../../../model/package-id.js'
 import type { Version } from '../../../model/version.js'
 import { Semaphore } from '../../../runtime/semaphore.js'
-import { readNuspec } from '../archive/nuspec.js'
 import { NUGET } from '../model/nuget-format.js'
-import { type ListedEntry, registrationDocument, versionsDocument } from './feed-documents.js'
+import type { ListedEntry } from './feed-documents.js'
 import type { FeedPackage } from './feed-package.js'
+import { NUGET_INDEX_READERS } from './nuget-index.js'
 
 /** Packages whose manifests are read at the same time. */
 const READS_MAX = 8
@@ -30,7 +31,7 @@ export function spelledId(ref: PackageRef, files: readonly OnlyFile[]): string {
 /** A package of this registry. All methods throw `PackageAbsent` if it has none of this id. */
 export class HostedPackage implements FeedPackage {
   constructor(
-    private readonly parts: Pick<GatewayParts, 'packages' | 'changes'>,
+    private readonly parts: Pick<GatewayParts, 'readContent' | 'packages' | 'changes'>,
     private readonly nuspecs: ManifestCache,
     private readonly ref: PackageRef,
     private readonly caller: GatewayCaller,
@@ -38,24 +39,38 @@ export class HostedPackage implements FeedPackage {
 
   versions(): Promise<Found<Document>> {
     return this.parts.packages.findDocument('nuget versions', this.ref, this.caller, (found) =>
-      versionsDocument(onlyFilesOf(found).map(({ version }) => version)),
+      this.parts.readContent(
+        this.caller,
+        NUGET_INDEX_READERS.renderNugetVersions,
+        onlyFilesOf(found).map(({ version }) => version),
+      ),
     )
   }
 
-  /** Only the manifests say which dependency is for which framework. */
   registration(base: string): Promise<Found<Document>> {
     return this.parts.packages.findDocument(
       `nuget registration ${base}`,
       this.ref,
       this.caller,
       async (found) => {
-        const files = onlyFilesOf(found)
-        const id = spelledId(this.ref, files)
-        const reads = new Semaphore(READS_MAX)
-        const entries = await Promise.all(files.map((file) => reads.run(() => this.#entryOf(id, file))))
-        return registrationDocument(base, id, entries)
+        const entries = await this.entriesOf(found)
+        return this.parts.readContent(
+          this.caller,
+          NUGET_INDEX_READERS.renderRegistration,
+          base,
+          NUGET.nativeName(this.ref),
+          entries,
+        )
       },
     )
+  }
+
+  /** Only the manifests say which dependency is for which framework. */
+  entriesOf(found: PackageAnswer): Promise<ListedEntry[]> {
+    const files = onlyFilesOf(found)
+    const id = spelledId(this.ref, files)
+    const reads = new Semaphore(READS_MAX)
+    return Promise.all(files.map((file) => reads.run(() => this.#entryOf(id, file))))
   }
 
   /** @throws PACKAGE_NOT_FOUND, PURGED, VERSION_DISTRUSTED */
@@ -65,9 +80,8 @@ export class HostedPackage implements FeedPackage {
 
   async #entryOf(id: string, file: OnlyFile): Promise<ListedEntry> {
     const { version, yanked, deprecated, publishedAtMs, sha256 } = file
-    const nuspec = readNuspec(
-      await this.nuspecs.find(this.caller, { ...file, stale: true }, FILE_READERS.nuspecIn),
-    )
+    const bytes = await this.nuspecs.find(this.caller, { ...file, stale: true }, FILE_READERS.nuspecIn)
+    const nuspec = await this.parts.readContent(this.caller, NUGET_INDEX_READERS.readNuspec, bytes)
     return { ...nuspec, id, version, listed: !yanked, deprecated, publishedAtMs, sha256 }
   }
 }

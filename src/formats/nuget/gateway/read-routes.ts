@@ -1,7 +1,7 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { FILE_READERS } from '../../../archive/file-formats.js'
 import { findOnEitherSide } from '../../../gateway/cache/upstream-cache.js'
-import { makeDocument, sendDocument, textOf } from '../../../gateway/document.js'
+import { makeDocument, sendDocument } from '../../../gateway/document.js'
 import type { ManifestCache } from '../../../gateway/files/only-file.js'
 import type { GatewayParts } from '../../../gateway/gateway.js'
 import { notFound } from '../../../gateway/gateway-error.js'
@@ -13,9 +13,10 @@ import type { Version } from '../../../model/version.js'
 import { isPackageId, NUGET, NUPKG } from '../model/nuget-format.js'
 import { normalVersion } from '../model/nuget-versions.js'
 import { CachedPackage } from './cached-package.js'
-import { JSON_TYPE, type Leaf, serviceIndex } from './feed-documents.js'
+import { JSON_TYPE, serviceIndex } from './feed-documents.js'
 import type { FeedPackage } from './feed-package.js'
 import { HostedPackage } from './hosted-package.js'
+import { NUGET_INDEX_READERS } from './nuget-index.js'
 import { type SearchQuery, searchFeed } from './search.js'
 import { AdvisedRegistrations, vulnerabilityIndex, vulnerabilityPage } from './vulnerabilities.js'
 
@@ -39,12 +40,13 @@ export function versionIn(text: string): Version {
 /** Everything that a restore, a search and an audit read. */
 export function readRoutes(app: FastifyInstance, parts: GatewayParts, nuspecs: ManifestCache): void {
   const baseOf = (request: FastifyRequest) => parts.url(app.prefix, request)
-  const advised = new AdvisedRegistrations(parts.clock)
+  const advised = new AdvisedRegistrations(parts)
   const find = <T>(request: FastifyRequest<Path>, ask: (found: FeedPackage) => Promise<T>) => {
     const [caller, ref] = [parts.callerOf(request), packageIn(request.params.id)]
+    const hosted = new HostedPackage(parts, nuspecs, ref, caller)
     return findOnEitherSide(parts, caller, ref, {
-      own: () => ask(new HostedPackage(parts, nuspecs, ref, caller)),
-      upstream: () => ask(new CachedPackage(parts, NUGET.nativeName(ref), caller)),
+      own: () => ask(hosted),
+      upstream: () => ask(new CachedPackage(parts, NUGET.nativeName(ref), caller, hosted)),
     })
   }
 
@@ -89,10 +91,12 @@ export function readRoutes(app: FastifyInstance, parts: GatewayParts, nuspecs: M
       return sendDocument(request, reply, { ...registration, item })
     }
     const version = versionIn(file.replace(/\.json$/, '')).toLowerCase()
-    const pages: { readonly items: readonly Leaf[] }[] = JSON.parse(await textOf(registration.item)).items
-    const leaf = pages
-      .flatMap(({ items }) => items)
-      .find(({ catalogEntry }) => catalogEntry.version.toLowerCase() === version)
+    const leaf = await parts.readContent(
+      parts.callerOf(request),
+      NUGET_INDEX_READERS.findLeaf,
+      registration.item.compressed,
+      version,
+    )
     if (leaf === undefined) throw notFound(`${id} has no version ${version}`, 'check the version')
     const { catalogEntry, ...addresses } = leaf
     return { ...addresses, listed: catalogEntry.listed, published: catalogEntry.published }

@@ -1,10 +1,11 @@
 // What `dotnet restore` audits a project with: https://learn.microsoft.com/nuget/api/vulnerability-info.
+
 import type { GatewayCaller } from '../../../gateway/callers.js'
-import { type Document, makeDocument, textOf } from '../../../gateway/document.js'
+import type { Document } from '../../../gateway/document.js'
+import type { GatewayParts } from '../../../gateway/gateway.js'
 import { SEVERITIES } from '../../../model/advisory.js'
 import { MarketplaceError, undefinedOn } from '../../../model/error.js'
-import type { Clock } from '../../../runtime/clock.js'
-import { JSON_TYPE, type Leaf } from './feed-documents.js'
+import { NUGET_INDEX_READERS } from './nuget-index.js'
 
 /** Lists the one page with all advisories. It is empty if none were imported. @param base the address of the feed, up to `/v3` */
 export async function vulnerabilityIndex({ client }: GatewayCaller, base: string): Promise<object[]> {
@@ -37,15 +38,15 @@ const ADVISED_MS = 1_000
 export class AdvisedRegistrations {
   readonly #known = new WeakMap<Document, { readonly untilMs: number; readonly advised: Promise<Document> }>()
 
-  constructor(private readonly clock: Pick<Clock, 'monotonicMs'>) {}
+  constructor(private readonly parts: Pick<GatewayParts, 'clock' | 'readContent'>) {}
 
   /** The caller must be allowed to read the package. */
   registration(caller: GatewayCaller, id: string, plain: Document): Promise<Document> {
-    const nowMs = this.clock.monotonicMs()
+    const nowMs = this.parts.clock.monotonicMs()
     const known = this.#known.get(plain)
     if (known !== undefined && nowMs < known.untilMs) return known.advised
     // A restore must go on without advisories, and while no node answers.
-    const advised = withVulnerabilities(caller, id, plain).catch((error: unknown) =>
+    const advised = withVulnerabilities(this.parts, caller, id, plain).catch((error: unknown) =>
       error instanceof MarketplaceError ? plain : Promise.reject(error),
     )
     this.#known.set(plain, { untilMs: nowMs + ADVISED_MS, advised })
@@ -54,31 +55,27 @@ export class AdvisedRegistrations {
 }
 
 async function withVulnerabilities(
-  { client }: GatewayCaller,
+  parts: Pick<GatewayParts, 'readContent'>,
+  caller: GatewayCaller,
   id: string,
   plain: Document,
 ): Promise<Document> {
   const find = async (versions: readonly string[]) => {
-    const { packages } = await client.advisories.find('NuGet', new Map([[id, versions]]), {
+    const { packages } = await caller.client.advisories.find('NuGet', new Map([[id, versions]]), {
       consistency: 'stale',
     })
     return packages[0]?.advisories ?? []
   }
   if ((await find([])).length === 0) return plain
-  const registration: { readonly items: readonly { readonly items: readonly Leaf[] }[] } = JSON.parse(
-    await textOf(plain),
+  const advisories = await find(
+    await parts.readContent(caller, NUGET_INDEX_READERS.versionsInRegistration, plain.compressed),
   )
-  const entries = registration.items.flatMap(({ items }) => items.map(({ catalogEntry }) => catalogEntry))
-  const advisories = await find(entries.map(({ version }) => version))
-  for (const entry of entries) {
-    const own = advisories.filter(({ versions }) => versions.includes(entry.version))
-    const vulnerabilities = own.map(({ url, severity }) => ({
-      advisoryUrl: url,
-      severity: String(SEVERITIES.indexOf(severity)),
-    }))
-    if (own.length > 0) Object.assign(entry, { vulnerabilities })
-  }
-  return makeDocument(JSON_TYPE, JSON.stringify(registration))
+  const vulnerabilities = advisories.map(({ url, severity, versions }) => ({
+    advisoryUrl: url,
+    severity: String(SEVERITIES.indexOf(severity)),
+    versions,
+  }))
+  return parts.readContent(caller, NUGET_INDEX_READERS.addVulnerabilities, plain.compressed, vulnerabilities)
 }
 
 /** `>=1.0.0,<2.0.0 || 3.0.0` becomes `[1.0.0, 2.0.0)` and `[3.0.0]`. */

@@ -1,16 +1,16 @@
 // Reads a feed of protocol 3: https://learn.microsoft.com/nuget/api/overview. Servers put their resources at different addresses, so each is found
 // through the service index.
-import { promisify } from 'node:util'
-import { gunzip } from 'node:zlib'
+
 import { asTable, entryOf, type Table, textOf, textsOf } from '../../../archive/plain-value.js'
-import { exceededJsonLimit } from '../../../model/json-limits.js'
-import type { DocumentRequests } from '../../../upstream/upstream-adapter.js'
-import { type ReachedUpstream, readBody, type UpstreamResponse } from '../../../upstream/upstream-client.js'
-import { UpstreamFailure, unexpectedStatus } from '../../../upstream/upstream-failure.js'
+import { quietly } from '../../../model/quietly.js'
+import { defineDocumentReaders, unpackedText } from '../../../runtime/content/expansion.js'
+import type { DocumentRequests } from '../../../upstream/document-requests.js'
+import { receiveDocument } from '../../../upstream/look-up.js'
+import type { ReachedUpstream, UpstreamResponse } from '../../../upstream/upstream-client.js'
+import { UpstreamFailure } from '../../../upstream/upstream-failure.js'
 
 /** Of one answer, also unpacked. */
 const JSON_BYTES_MAX = 32 * 1024 * 1024
-const JSON_LIMITS = { depthMax: 64, valuesMax: 2_000_000 } as const
 
 export const JSON_HEADERS = { accept: 'application/json', 'accept-encoding': 'gzip' } as const
 
@@ -27,69 +27,59 @@ export interface Resources {
   readonly search: string | undefined
 }
 
+export const FEED_READERS = defineDocumentReaders({ readServiceIndex })
+
 /** @throws UPSTREAM_FAILED */
-export function resourcesOf({ upstream, get, settings }: DocumentRequests): Promise<Resources> {
-  return settings(async () => {
-    const resources = await get(upstream.url, JSON_HEADERS, (response) =>
-      readServiceIndex(upstream, response),
-    )
-    if (resources === undefined) throw noServiceIndex(upstream, 'it has nothing at its address')
-    return resources
+export function resourcesOf(requests: DocumentRequests): Promise<Resources> {
+  const { upstream } = requests
+  return requests.settings(async () => {
+    const receive = (response: UpstreamResponse) =>
+      receiveDocument(requests, 'its service index', response, JSON_BYTES_MAX)
+    const answer = await requests.get(upstream.url, JSON_HEADERS, receive, ({ status }) => status === 404)
+    if (answer === undefined) throw noServiceIndex(upstream, 'it has nothing at its address')
+    return requests.read(FEED_READERS.readServiceIndex, answer.body).catch(({ message }: Error) => {
+      throw noServiceIndex(upstream, message)
+    })
   })
 }
 
-/** @throws UPSTREAM_FAILED */
-export async function readServiceIndex(
-  upstream: ReachedUpstream,
-  response: UpstreamResponse,
-): Promise<Resources> {
-  if (response.status === 404) throw noServiceIndex(upstream, 'it has nothing at its address')
-  const index = await readJson(upstream, response, 'its service index').catch((error: unknown) => {
-    const isOtherText = error instanceof UpstreamFailure && error.cause instanceof SyntaxError
-    throw isOtherText ? noServiceIndex(upstream, 'its address gives no JSON') : error
-  })
+/** @throws Error that says what is wrong with it */
+function readServiceIndex(body: Uint8Array): Resources {
+  const text = feedText(body)
+  const index = quietly(() => parseFeedJson(text))
+  if (index === undefined) throw new Error('its address gives no JSON')
   const listed = tablesOf(index, 'resources')
   const addressOf = (types: readonly string[]) =>
     types
       .flatMap((type) => listed.filter((each) => textsOf(each, '@type').includes(type)))
       .flatMap((each) => addressIn(each, '@id')?.replace(/\/+$/, '') ?? [])[0]
   const registrations = addressOf(REGISTRATIONS)
-  if (registrations === undefined) throw noServiceIndex(upstream, 'its service index names no registrations')
+  if (registrations === undefined) throw new Error('its service index names no registrations')
   return { registrations, content: addressOf(['PackageBaseAddress/3.0.0']), search: addressOf(SEARCH) }
 }
 
-/** Is told the sizes of an answer before that is parsed, and throws to refuse it. */
-export type SizeCheck = (receivedBytes: number, unpackedBytes: number) => void
-
 /** @returns undefined if the feed has nothing there @throws UPSTREAM_FAILED */
-export function fetchJson(
-  { upstream, get }: DocumentRequests,
+export async function fetchFeedBody(
+  requests: DocumentRequests,
   url: string,
-  check?: SizeCheck,
-): Promise<Table | undefined> {
-  return get(url, JSON_HEADERS, (response) => readJson(upstream, response, new URL(url).pathname, check))
+): Promise<Uint8Array | undefined> {
+  const answer = await requests.get(url, JSON_HEADERS, (response) =>
+    receiveDocument(requests, new URL(url).pathname, response, JSON_BYTES_MAX),
+  )
+  return answer?.body
 }
 
-async function readJson(
-  upstream: ReachedUpstream,
-  response: UpstreamResponse,
-  what: string,
-  check?: SizeCheck,
-): Promise<Table> {
-  if (response.status !== 200) throw unexpectedStatus(upstream, what, response.status)
-  const body = await readBody(upstream, response, JSON_BYTES_MAX)
-  try {
-    // Static feeds keep their files compressed, and some do not say so.
-    const isGzip = body[0] === 0x1f && body[1] === 0x8b
-    const bytes = isGzip ? await promisify(gunzip)(body, { maxOutputLength: JSON_BYTES_MAX }) : body
-    check?.(body.length, bytes.length)
-    const exceeded = exceededJsonLimit(bytes, JSON_LIMITS)
-    if (exceeded !== undefined) throw new Error(`it ${exceeded}`)
-    return asTable(JSON.parse(new TextDecoder().decode(bytes))) ?? {}
-  } catch (cause) {
-    const why = cause instanceof SyntaxError ? 'it is no JSON' : (cause as Error).message
-    throw new UpstreamFailure(upstream, `asked for ${what}, it gives an answer of no use: ${why}`, { cause })
-  }
+/** Static feeds keep their files compressed, and some do not say so. */
+export function feedText(body: Uint8Array): string {
+  const isGzip = body[0] === 0x1f && body[1] === 0x8b
+  return unpackedText(body, isGzip ? 'gzip' : 'identity', JSON_BYTES_MAX)
+}
+
+/** It may begin with a byte order mark. */
+export function parseFeedJson(text: string): Table {
+  const value = quietly(() => JSON.parse(text.trimStart()))
+  if (value === undefined) throw new Error('it is no JSON')
+  return asTable(value) ?? {}
 }
 
 export function tablesOf(table: Table | undefined, name: string): Table[] {

@@ -1,24 +1,28 @@
 import { gzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
+import { NO_POOL } from '../../../runtime/content/content-reader.js'
+import { unpackedText } from '../../../runtime/content/expansion.js'
 import { once } from '../../../runtime/streams.js'
-import type { DocumentRequests } from '../../../upstream/upstream-adapter.js'
-import { REGISTRATION_LIMITS, readRegistration } from './registration.js'
+import type { DocumentRequests } from '../../../upstream/document-requests.js'
+import { fetchRegistration, REGISTRATION_LIMITS } from './registration.js'
 
 const FEED = 'https://feed.example'
 
 /** Reads a registration whose pages all have this entry. */
-function read(pageCount: number, entry: object) {
+async function read(pageCount: number, entry: object) {
   const packed = (value: object) => gzipSync(JSON.stringify(value), { level: 1 })
   const index = packed({ items: Array(pageCount).fill({ '@id': `${FEED}/page` }) })
   const page = packed({ items: [{ catalogEntry: { version: '1.0.0', ...entry } }] })
   const requests: DocumentRequests = {
     upstream: { upstream: 'feed', url: FEED } as DocumentRequests['upstream'],
     nowMs: 0,
+    read: (reader, ...input) => NO_POOL.run('', reader, ...input),
     settings: async () => ({ registrations: FEED, content: FEED }) as never,
     get: (url, _, use) =>
       use({ status: 200, headers: {}, body: once(url.endsWith('page') ? page : index) } as never),
   }
-  return readRegistration('web', requests)
+  const found = await fetchRegistration('web', requests)
+  return found && JSON.parse(unpackedText(found.document))
 }
 
 test('tags are cut before they are split', async () => {

@@ -1,11 +1,23 @@
 import { entryOf, type Table, tableOf, textOf, textsOf } from '../../../archive/plain-value.js'
-import type { DocumentRequests } from '../../../upstream/upstream-adapter.js'
+import { defineDocumentReaders } from '../../../runtime/content/expansion.js'
+import type { DocumentRequests } from '../../../upstream/document-requests.js'
+import { jsonDocument } from '../../../upstream/document-text.js'
+import { failUnusable } from '../../../upstream/look-up.js'
+import type { OfferedVersion, ReadDocument } from '../../../upstream/upstream-document.js'
 import { UpstreamFailure } from '../../../upstream/upstream-failure.js'
 import { licenseAt } from '../archive/nuspec.js'
 import type { CatalogEntry, DependencyGroup } from '../model/catalog-entry.js'
-import { contentPath } from '../model/nuget-format.js'
+import { cachedName, contentPath } from '../model/nuget-format.js'
 import { NUGET_VERSIONS, normalVersion } from '../model/nuget-versions.js'
-import { addressIn, fetchJson, type Resources, resourcesOf, type SizeCheck, tablesOf } from './feed.js'
+import {
+  addressIn,
+  feedText,
+  fetchFeedBody,
+  parseFeedJson,
+  type Resources,
+  resourcesOf,
+  tablesOf,
+} from './feed.js'
 
 /** A page has 64 versions at most feeds. */
 export const PAGES_MAX = 400
@@ -33,58 +45,123 @@ export interface RemoteEntry extends CatalogEntry {
   readonly integrity: string
 }
 
-/** Reads all versions of a package, the lowest first. @param id in lower case @returns undefined if the feed lacks it @throws UPSTREAM_FAILED */
-export async function readRegistration(
+export const REGISTRATION_READERS = defineDocumentReaders({ readRegistration })
+
+/** Returns a list of {@link RemoteEntry}, the lowest first. @param id in lower case @returns undefined if the feed lacks it @throws UPSTREAM_FAILED */
+export async function fetchRegistration(
   id: string,
   requests: DocumentRequests,
-): Promise<RemoteEntry[] | undefined> {
-  const { upstream } = requests
+): Promise<ReadDocument | undefined> {
   const resources = await resourcesOf(requests)
-  const check = totalSizeCheck(id)
-  const index = await fetchJson(requests, `${resources.registrations}/${id}/index.json`, check)
+  const index = await fetchFeedBody(requests, `${resources.registrations}/${id}/index.json`)
   if (index === undefined) return undefined
-  const pages = tablesOf(index, 'items')
-  if (!Array.isArray(entryOf(index, 'items')))
-    throw new UpstreamFailure(upstream, `its registration of ${id} has no pages`)
-  if (pages.length > PAGES_MAX)
-    throw new UpstreamFailure(upstream, `it has more than ${PAGES_MAX} pages about ${id}`)
-
-  let listEntries = 0
-  const counted = (entry: RemoteEntry | undefined): RemoteEntry[] => {
-    if (entry === undefined) return []
-    listEntries += listEntriesOf(entry)
-    if (listEntries <= REGISTRATION_LIMITS.listEntriesMax) return [entry]
-    throw new UpstreamFailure(
-      upstream,
-      `it lists more than ${REGISTRATION_LIMITS.listEntriesMax} dependencies and tags for ${id}`,
-    )
-  }
-  const entriesOf = async (page: Table): Promise<RemoteEntry[]> => {
-    const url = addressIn(page, '@id')
-    const whole = Array.isArray(entryOf(page, 'items'))
-      ? page
-      : url && (await fetchJson(requests, url, check))
-    // Its versions would count as withdrawn.
-    if (!whole) throw new UpstreamFailure(upstream, `a page of its registration of ${id} is missing`)
-    return tablesOf(whole, 'items').flatMap((leaf) => counted(entryIn(leaf, id, resources)))
-  }
-  const byVersion = new Map<string, RemoteEntry>()
-  for (let from = 0; from < pages.length; from += PAGES_AT_ONCE) {
-    const entries = await Promise.all(pages.slice(from, from + PAGES_AT_ONCE).map(entriesOf))
-    for (const entry of entries.flat()) byVersion.set(NUGET_VERSIONS.identity(entry.version), entry)
-  }
-  return [...byVersion.values()].sort((one, other) => NUGET_VERSIONS.compare(one.version, other.version))
+  const read = (pages: readonly Uint8Array[]) =>
+    requests
+      .read(REGISTRATION_READERS.readRegistration, id, resources, index, pages)
+      .catch(failUnusable(requests, id))
+  const first = await read([])
+  if ('document' in first) return first
+  return (await read(await fetchPages(id, first.pageUrls, requests))) as ReadDocument
 }
 
-function totalSizeCheck(id: string): SizeCheck {
+async function fetchPages(
+  id: string,
+  urls: readonly string[],
+  requests: DocumentRequests,
+): Promise<Uint8Array[]> {
+  const { upstream } = requests
+  const pages: Uint8Array[] = []
+  let totalBytes = 0
+  for (let from = 0; from < urls.length; from += PAGES_AT_ONCE) {
+    const some = urls.slice(from, from + PAGES_AT_ONCE)
+    for (const page of await Promise.all(some.map((url) => fetchFeedBody(requests, url)))) {
+      // Its versions would count as withdrawn.
+      if (page === undefined)
+        throw new UpstreamFailure(upstream, `a page of its registration of ${id} is missing`)
+      pages.push(page)
+      totalBytes += page.length
+    }
+    if (totalBytes > REGISTRATION_LIMITS.bytesMax)
+      throw new UpstreamFailure(
+        upstream,
+        `its pages about ${id} have more than ${REGISTRATION_LIMITS.bytesMax} bytes`,
+      )
+  }
+  return pages
+}
+
+/**
+ * @param linkedPages those that the index names only by their address
+ * @returns those addresses, if their pages are not given
+ * @throws Error that says what is wrong with it
+ */
+function readRegistration(
+  id: string,
+  resources: Resources,
+  indexBody: Uint8Array,
+  linkedPages: readonly Uint8Array[],
+): ReadDocument | { readonly pageUrls: readonly string[] } {
+  const parse = parserWithTotalLimit(id)
+  const index = parse(indexBody)
+  const pages = tablesOf(index, 'items')
+  if (!hasItems(index)) throw new Error(`its registration of ${id} has no pages`)
+  if (pages.length > PAGES_MAX) throw new Error(`it has more than ${PAGES_MAX} pages about ${id}`)
+  const pageUrls = pages.filter((page) => !hasItems(page)).map((page) => addressIn(page, '@id') ?? '')
+  if (pageUrls.includes('')) throw new Error(`a page of its registration of ${id} is missing`)
+  if (pageUrls.length > linkedPages.length) return { pageUrls }
+
+  const { listEntriesMax } = REGISTRATION_LIMITS
+  const byVersion = new Map<string, RemoteEntry>()
+  let listEntries = 0
+  for (const page of [...pages, ...linkedPages]) {
+    for (const leaf of tablesOf(page instanceof Uint8Array ? parse(page) : page, 'items')) {
+      const entry = entryIn(leaf, id, resources)
+      if (entry === undefined) continue
+      listEntries += listEntriesOf(entry)
+      if (listEntries > listEntriesMax)
+        throw new Error(`it lists more than ${listEntriesMax} dependencies and tags for ${id}`)
+      byVersion.set(NUGET_VERSIONS.identity(entry.version), entry)
+    }
+  }
+  const entries = [...byVersion.values()].sort((one, other) =>
+    NUGET_VERSIONS.compare(one.version, other.version),
+  )
+  return { document: jsonDocument(entries), versions: entries.map(offeredBy) }
+}
+
+function hasItems(table: Table): boolean {
+  return Array.isArray(entryOf(table, 'items'))
+}
+
+function parserWithTotalLimit(id: string): (body: Uint8Array) => Table {
   const { baseBytes, expansionMax, bytesMax } = REGISTRATION_LIMITS
   let allowedBytes: number = baseBytes
   let totalBytes = 0
-  return (receivedBytes, unpackedBytes) => {
-    allowedBytes = Math.min(bytesMax, allowedBytes + expansionMax * receivedBytes)
-    totalBytes += unpackedBytes
+  return (body) => {
+    const text = feedText(body)
+    allowedBytes = Math.min(bytesMax, allowedBytes + expansionMax * body.length)
+    totalBytes += text.length
     if (totalBytes > allowedBytes)
       throw new Error(`its pages about ${id} unpack to more than ${allowedBytes} bytes`)
+    return parseFeedJson(text)
+  }
+}
+
+function offeredBy({
+  version,
+  publishedAtMs,
+  license,
+  integrity,
+  listed,
+  deprecated,
+}: RemoteEntry): OfferedVersion {
+  return {
+    version: cachedName(version),
+    hash: integrity,
+    publishedAtMs,
+    license,
+    ...(!listed && { isYanked: true }),
+    ...(deprecated !== undefined && { isDeprecated: true }),
   }
 }
 

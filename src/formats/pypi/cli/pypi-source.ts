@@ -16,6 +16,7 @@ import type { Version } from '../../../model/version.js'
 import { parseDistributionName } from '../archive/file-name.js'
 import { PEP_440 } from '../model/pep440.js'
 import { PYPI } from '../model/pypi-format.js'
+import { projectAddress } from '../upstream/pypi-adapter.js'
 import { readSimpleIndex, readSimplePage, SIMPLE_ACCEPT, type SimpleFile } from '../upstream/pypi-page.js'
 import { wheelsFirst } from './distribution-file.js'
 
@@ -53,7 +54,10 @@ export class PypiSource implements Source {
       yankedFiles: [],
       hashes: [],
     }
-    for (const file of this.#parse(await this.server.packageDocument(project), readSimplePage)) {
+    for (const file of this.#parse(
+      await this.server.packageDocument(projectAddress(project)),
+      readSimplePage,
+    )) {
       const named = parseDistributionName(file.name, project)
       if (named?.project !== project) {
         left.otherFiles.push(file.name)

@@ -1,25 +1,23 @@
 import type { Cached, Found } from '../../../gateway/cache/package-cache.js'
 import type { GatewayCaller } from '../../../gateway/callers.js'
-import { type Document, makeDocument } from '../../../gateway/document.js'
+import type { Document } from '../../../gateway/document.js'
 import type { GatewayParts } from '../../../gateway/gateway.js'
 import { notFound } from '../../../gateway/gateway-error.js'
 import { type Archive, askForVersion, storedFileOf } from '../../../gateway/package-file.js'
 import type { PackageAnswer } from '../../../interface/registry.js'
 import type { Digest } from '../../../model/content-hash.js'
 import { hasReason } from '../../../model/error.js'
-import type { PackageVersion } from '../../../model/metadata.js'
 import type { PackageRef } from '../../../model/package-id.js'
 import { quoted } from '../../../model/quoted.js'
-import type { ReleaseFile, ZipMember } from '../../../model/release-file.js'
+import type { ZipMember } from '../../../model/release-file.js'
 import { readZipMember } from '../archive/distribution.js'
 import { parseDistributionName } from '../archive/file-name.js'
 import { PYPI } from '../model/pypi-format.js'
-import { contentTypeOf, type ListedFile, type PageType, projectPage } from './project-page.js'
+import type { PageType } from './project-page.js'
+import { hostedFilesOf, PYPI_INDEX_READERS } from './pypi-index.js'
 
 /** About what the entry of one file occupies in the cache. */
 const ENTRY_BYTES = 500
-/** The files of a release that moved in from another registry all arrive within this time. A later one is new. */
-const MOVE_MS = 24 * 60 * 60_000
 
 interface HostedFile extends Archive {
   readonly coreMetadata: ZipMember | undefined
@@ -38,20 +36,21 @@ export interface CoreMetadata {
 /** A Python package of this registry. All methods throw `PackageAbsent` if it has none of this name. */
 export class HostedProject {
   constructor(
-    private readonly parts: Pick<GatewayParts, 'packages' | 'changes' | 'local' | 'archives'>,
+    private readonly parts: Pick<GatewayParts, 'readContent' | 'packages' | 'changes' | 'local' | 'archives'>,
     private readonly ref: PackageRef,
     private readonly caller: GatewayCaller,
   ) {}
 
   page(type: PageType): Promise<Found<Document>> {
-    return this.parts.packages.findDocument(`pypi ${type}`, this.ref, this.caller, ({ ref, versions }) => {
-      const project = {
-        name: PYPI.nativeName(ref),
-        versions: versions.map(({ version }) => version.metadata.id.version),
-        files: versions.flatMap(({ version, files = [] }) => files.map((file) => listed(version, file))),
-      }
-      return makeDocument(contentTypeOf(type), projectPage(type, project))
-    })
+    return this.parts.packages.findDocument(`pypi ${type}`, this.ref, this.caller, (found) =>
+      this.parts.readContent(
+        this.caller,
+        PYPI_INDEX_READERS.renderPypiIndex,
+        PYPI.nativeName(found.ref),
+        type,
+        hostedFilesOf(found),
+      ),
+    )
   }
 
   /** @throws PACKAGE_NOT_FOUND, PURGED, VERSION_DISTRUSTED */
@@ -108,23 +107,6 @@ async function filesOf({ versions, restricted }: PackageAnswer): Promise<HostedF
         coreMetadata: pypi?.coreMetadata,
       })
   return { byName, sizeBytes: byName.size * ENTRY_BYTES }
-}
-
-function listed(
-  version: PackageVersion,
-  { name, sha256, sizeBytes, pypi, addedAtMs }: ReleaseFile,
-): ListedFile {
-  const { publishedAtMs, registeredAtMs, yanked, yankReason } = version
-  const isMovedIn = registeredAtMs !== undefined && addedAtMs - registeredAtMs < MOVE_MS
-  return {
-    name,
-    sizeBytes,
-    hash: ['sha256', sha256],
-    uploadTime: new Date(isMovedIn ? publishedAtMs : addedAtMs).toISOString(),
-    requiresPython: pypi?.requiresPython,
-    coreMetadata: pypi?.coreMetadata?.sha256,
-    yanked: yanked ? yankReason || true : undefined,
-  }
 }
 
 /** A part of a larger buffer would keep all of that in the cache. */

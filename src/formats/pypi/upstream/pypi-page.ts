@@ -1,3 +1,4 @@
+import { countExpanded } from '../../../runtime/content/expansion.js'
 import type { ProjectStatus } from '../../../upstream/upstream-document.js'
 
 /** A file on the page of a project (PEP 503, 592, 658, 691, 700, 714). */
@@ -60,6 +61,7 @@ export function readSimplePage(text: string, contentType: string, pageUrl: strin
   }
   const add = (fields: Fields, base: string) => {
     basesLength += base.length
+    countExpanded(base.length)
     if (basesLength > basesLengthMax)
       throw new Error(`its links expand to more than ${basesLengthMax} characters`)
     if (typeof fields.url !== 'string' || !URL.canParse(fields.url, base)) return
@@ -127,7 +129,7 @@ export function readSimplePage(text: string, contentType: string, pageUrl: strin
   return files
 }
 
-/** Reads the status of a project from a page that {@link readSimplePage} accepts (PEP 792). Uses nothing outside itself. */
+/** Reads the status of a project from a page that {@link readSimplePage} accepts (PEP 792). */
 export function readProjectStatus(text: string): ProjectStatus | undefined {
   if (!text.includes('project-status')) return undefined
   let status: unknown

@@ -8,6 +8,7 @@ export interface FetchUpstreamVersionResponse {
   'notice'?: (string);
   'archive'?: (Buffer | Uint8Array | string);
   'isPending'?: (boolean);
+  'publishedAtMs'?: (number | string | Long);
 }
 
 export interface FetchUpstreamVersionResponse__Output {
@@ -16,4 +17,5 @@ export interface FetchUpstreamVersionResponse__Output {
   'notice': (string);
   'archive': (Buffer);
   'isPending': (boolean);
+  'publishedAtMs': (number);
 }

@@ -16,6 +16,7 @@ export interface FindUpstreamPackageResponse {
   'documentBytes'?: (number | string | Long);
   'yanked'?: (_ggen_marketplace_v1_KeptVersion)[];
   'status'?: (string);
+  'hasOwnVersions'?: (boolean);
 }
 
 export interface FindUpstreamPackageResponse__Output {
@@ -30,4 +31,5 @@ export interface FindUpstreamPackageResponse__Output {
   'documentBytes': (number);
   'yanked': (_ggen_marketplace_v1_KeptVersion__Output)[];
   'status': (string);
+  'hasOwnVersions': (boolean);
 }

@@ -22,6 +22,7 @@ export interface GetPackageResponse {
   'restricted'?: (boolean);
   'roleOwners'?: (_ggen_marketplace_v1_RoleOwner)[];
   'takenDownCrates'?: (_ggen_marketplace_v1_TakenDownCrate)[];
+  'isMerged'?: (boolean);
 }
 
 export interface GetPackageResponse__Output {
@@ -38,4 +39,5 @@ export interface GetPackageResponse__Output {
   'restricted': (boolean);
   'roleOwners': (_ggen_marketplace_v1_RoleOwner__Output)[];
   'takenDownCrates': (_ggen_marketplace_v1_TakenDownCrate__Output)[];
+  'isMerged': (boolean);
 }

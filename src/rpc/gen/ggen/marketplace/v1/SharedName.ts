@@ -8,6 +8,7 @@ export interface SharedName {
   'isOwn'?: (boolean);
   'isReserved'?: (boolean);
   'isCached'?: (boolean);
+  'isMerged'?: (boolean);
 }
 
 export interface SharedName__Output {
@@ -17,4 +18,5 @@ export interface SharedName__Output {
   'isOwn': (boolean);
   'isReserved': (boolean);
   'isCached': (boolean);
+  'isMerged': (boolean);
 }

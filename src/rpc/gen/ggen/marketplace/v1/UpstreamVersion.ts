@@ -14,6 +14,9 @@ export interface UpstreamVersion {
   'freeAtMs'?: (number | string | Long);
   'isWhole'?: (boolean);
   'platforms'?: (string)[];
+  'origin'?: (string);
+  'upstream'?: (string);
+  'isDatedByFirstSight'?: (boolean);
 }
 
 export interface UpstreamVersion__Output {
@@ -28,4 +31,7 @@ export interface UpstreamVersion__Output {
   'freeAtMs': (number);
   'isWhole': (boolean);
   'platforms': (string)[];
+  'origin': (string);
+  'upstream': (string);
+  'isDatedByFirstSight': (boolean);
 }

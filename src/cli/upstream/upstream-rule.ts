@@ -1,8 +1,10 @@
 import type { Command } from 'commander'
+import type { UpstreamRule } from '../../access/upstream/upstream.js'
 import { toUpstreamName } from '../../access/upstream/upstream.js'
+import { protocolOfRule } from '../../access/upstream/upstream-rule-check.js'
 import { type RuleOptions, readUpstreamRule } from '../../client/typed-upstream.js'
 import { ruleLine } from '../../client/upstream-text.js'
-import { UPSTREAM_PROTOCOLS } from '../../model/upstream-package.js'
+import { datesByFirstSight, UPSTREAM_PROTOCOLS } from '../../model/upstream-package.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { formatOption } from '../format-option.js'
@@ -64,5 +66,22 @@ async function setRule(
       : changed
         ? `there is no rule ${name} any more`
         : `there is no rule ${name}`
-  context.output.result({ ...shown, changed, index }, [line])
+  const notes = change.action === 'setUpstreamRule' ? await notesAboutAges(context, change) : []
+  context.output.result({ ...shown, changed, index }, [line, ...notes])
+}
+
+/** Names the upstreams under a rule whose versions are dated by first sight. */
+async function notesAboutAges(
+  context: CommandContext,
+  { demand, protocol, packages }: UpstreamRule,
+): Promise<string[]> {
+  if (demand.kind !== 'minimumAge') return []
+  const { upstreams } = await context.withCluster((client) => client.upstreams.list())
+  const only = packages === '*' ? protocol : protocolOfRule(protocol, packages)
+  return upstreams
+    .filter((each) => each.protocol === (only ?? each.protocol) && datesByFirstSight(each.protocol))
+    .map(
+      ({ name }) =>
+        `note: unless ${name} sends Last-Modified, an age counts from when this registry first sees a version. Even an old one then waits once`,
+    )
 }

@@ -1,9 +1,8 @@
-import { newRequestId } from '../../model/request-id.js'
-import { isOfPackage } from '../../model/upstream-package.js'
-import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
-import { type ReachedUpstream, readBody } from '../../upstream/upstream-client.js'
-import type { RegistryContext } from '../context.js'
-import { readStale, tryCatchUp } from '../read-view.js'
+import { newRequestId } from '../../../model/request-id.js'
+import { isOfPackage } from '../../../model/upstream-package.js'
+import type { RegistryContext } from '../../../registry/context.js'
+import { readStale, tryCatchUp } from '../../../registry/read-view.js'
+import { type ReachedUpstream, readBody } from '../../../upstream/upstream-client.js'
 
 /** No registry has more, and none has longer ones. */
 const KEYS_MAX = 100
@@ -33,9 +32,7 @@ export class UpstreamKeys {
       settings: upstreams.settings,
       known: upstreams.npmKeys,
     }))
-    const asked = settings.upstreams
-      .filter(isOfPackage)
-      .filter(({ protocol }) => UPSTREAM_ADAPTERS[protocol].hasNpmKeys)
+    const asked = settings.upstreams.filter(isOfPackage).filter(({ protocol }) => protocol === 'npm')
     const found = await Promise.all(asked.map((upstream) => this.#ask(upstream)))
     const fresh = [...new Set(found.flat())].filter((key) => !known.includes(key))
     if (fresh.length > 0) {

@@ -1,0 +1,156 @@
+// The one answer to "which versions does this name have, and why is one hidden?". Indexes, `upstream show` and the web UI all show it.
+
+import type { UpstreamRule } from '../../access/upstream/upstream.js'
+import type { PackageAdvisory } from '../../model/advisory.js'
+import { FORMATS } from '../../model/format.js'
+import type { Hold, UpstreamVersion, VersionOrigin } from '../../model/upstream-description.js'
+import type { UpstreamVersionId } from '../../model/upstream-package.js'
+import { EVICTED, releaseIdentity, releaseOf, upstreamVersionsOf } from '../../model/upstream-package.js'
+import type { Version } from '../../model/version.js'
+import type { StoredVersion } from '../../state/upstream/cached-versions.js'
+import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
+import type { OfferedVersion, UpstreamEntry } from '../../upstream/upstream-document.js'
+import type { Verdict } from '../../upstream/upstream-rules.js'
+import { verdictOn } from '../../upstream/upstream-rules.js'
+
+const DAY_MS = 86_400_000
+
+/** A version of this registry under a name that an upstream has too. */
+export interface HostedVersion {
+  readonly version: string
+  readonly publishedAtMs: number
+  readonly yanked: boolean
+  /** Set if it is gone. It still hides the version of the upstream, which may have other bytes. */
+  readonly unpublished?: boolean | undefined
+}
+
+/** What can hold a version of an upstream back. */
+export interface Restrictions {
+  readonly rules: readonly UpstreamRule[]
+  readonly malware: readonly PackageAdvisory[]
+  /** Each is a `releaseIdentity`. */
+  readonly takenDown: readonly string[]
+}
+
+/** All that a node knows about a name. */
+export interface KnownEntries extends Restrictions {
+  readonly of: Omit<UpstreamVersionId, 'version'>
+  readonly hosted: readonly HostedVersion[]
+  /** By file. */
+  readonly offered: ReadonlyMap<string, UpstreamEntry>
+  /** Also evicted ones. */
+  readonly cached: readonly StoredVersion[]
+  /** `complete`: what is not offered was withdrawn. `failed`: the offers are old or missing. */
+  readonly answer: 'complete' | 'partial' | 'failed'
+  readonly nowMs: number
+}
+
+/** A file of an upstream or of the cache, or a hosted version. */
+export interface ListedEntry extends Pick<UpstreamVersion, 'publishedAtMs' | 'heldBy' | 'freeAtMs'> {
+  /** Its version, if that has only one file or is hosted. */
+  readonly file: string
+  readonly origin: VersionOrigin
+  readonly offered?: OfferedVersion | undefined
+  readonly cached?: StoredVersion | undefined
+  /** Why new projects do not get it. `shadowed`: a hosted version takes its place. */
+  readonly hold?: Hold | 'shadowed' | undefined
+  /** Whether its upstream no longer has it, whatever else holds it back. */
+  readonly isWithdrawn?: boolean
+  /** Whether an admin allows it by a rule. */
+  readonly isAllowed?: boolean
+}
+
+/** Merges hosted, offered and cached entries, and says of each where it comes from and what hides it. */
+export function listEntries(known: KnownEntries): ListedEntry[] {
+  const { of, hosted, offered, takenDown, answer } = known
+  const { identity } = upstreamVersionsOf(of)
+  const overrides = new Map<string, ListedEntry['hold']>()
+  for (const release of takenDown) overrides.set(release, 'takedown')
+  for (const { version } of hosted) overrides.set(identity(version as Version), 'shadowed')
+  const cached = new Map(known.cached.map((each) => [each.version, each]))
+  const inspectedFileOf = inspectedFiles(known)
+
+  const entryOf = (file: string): ListedEntry => {
+    const offer = offered.get(file)
+    const copy = cached.get(file)
+    const publishedAtMs = offer?.publishedAtMs || (copy?.publishedAtMs ?? offer?.publishedAtMs)
+    const isWithdrawn = offer === undefined && (answer === 'complete' || copy?.withdrawn === true)
+    const entry = {
+      file,
+      origin: originOf(offer, copy),
+      offered: offer,
+      cached: copy,
+      publishedAtMs,
+      isWithdrawn,
+    }
+    const override =
+      overrides.size === 0 ? undefined : overrides.get(releaseIdentity({ ...of, version: file }))
+    if (override !== undefined) return { ...entry, hold: override }
+
+    const inspected = inspectedFileOf(file)
+    const facts = { version: file, publishedAtMs, license: offer?.license ?? inspected?.license }
+    const verdictAt = (atMs: number) => evaluateOffer(known, of, facts, inspected !== undefined, atMs)
+    const { malware, refusedBy, isAllowed } = verdictAt(known.nowMs)
+    if (malware !== undefined) return { ...entry, hold: 'malware', heldBy: malware.id }
+    if (refusedBy !== undefined)
+      return { ...entry, hold: 'rule', ...longestRule(refusedBy, publishedAtMs, verdictAt) }
+    if (copy?.evicted && answer === 'failed') return { ...entry, hold: 'rule', heldBy: EVICTED }
+    if (isWithdrawn && !isAllowed) return { ...entry, hold: 'withdrawn' }
+    return { ...entry, isAllowed, hold: offer?.isYanked && 'yanked' }
+  }
+
+  const files = new Set([...offered.keys(), ...cached.keys()])
+  return [...hosted.filter(({ unpublished }) => !unpublished).map(hostedEntry), ...[...files].map(entryOf)]
+}
+
+function hostedEntry({ version, publishedAtMs, yanked }: HostedVersion): ListedEntry {
+  return { file: version, origin: 'hosted', publishedAtMs, hold: yanked ? 'yanked' : undefined }
+}
+
+/** A file never changes. So its first content counts, also if the upstream has published another one since. */
+function originOf(offer: OfferedVersion | undefined, copy: StoredVersion | undefined): VersionOrigin {
+  if (offer === undefined) return 'cache'
+  if (copy === undefined || offer.hash === undefined) return 'upstream'
+  return offer.hash === UPSTREAM_ADAPTERS[copy.protocol].entryOf(copy).hash ? 'upstream' : 'cache'
+}
+
+/** Applies the rules to an entry. If only its file says its license, no rule for licenses holds it back until that was inspected. */
+export function evaluateOffer(
+  { rules, malware }: Restrictions,
+  of: KnownEntries['of'],
+  offered: OfferedVersion,
+  isInspected: boolean,
+  atMs: number,
+): Verdict {
+  if (rules.length + malware.length === 0) return { isAllowed: false }
+  const isKnown =
+    UPSTREAM_ADAPTERS[of.protocol].inspect === undefined || isInspected || offered.license !== undefined
+  const applying = isKnown ? rules : rules.filter(({ demand }) => demand.kind !== 'licenses')
+  return verdictOn(applying, of, offered, atMs, malware)
+}
+
+/** Returns a look-up for the cached file that tells the license of a file: itself, or else another one of its version. */
+function inspectedFiles({ of, rules, cached }: KnownEntries): (file: string) => StoredVersion | undefined {
+  if (!rules.some(({ demand }) => demand.kind === 'licenses')) return () => undefined
+  const found = new Map<string, StoredVersion>()
+  for (const each of cached) {
+    // Such a file says nothing about the license.
+    if (FORMATS[of.protocol].files?.isExemptFromRules?.(each.version)) continue
+    const release = releaseOf(each)
+    if (found.get(release)?.license === undefined) found.set(release, each)
+    found.set(each.version, each)
+  }
+  return (file) => found.get(file) ?? found.get(releaseOf({ ...of, version: file }))
+}
+
+/** Finds the rule that holds a version longest. */
+function longestRule(
+  { rule, demand }: UpstreamRule,
+  publishedAtMs: number | undefined,
+  verdictAt: (atMs: number) => Verdict,
+): Pick<ListedEntry, 'heldBy' | 'freeAtMs'> {
+  if (demand.kind !== 'minimumAge' || publishedAtMs === undefined) return { heldBy: rule }
+  const freeAtMs = publishedAtMs + demand.days * DAY_MS
+  const next = verdictAt(freeAtMs).refusedBy
+  return next === undefined ? { heldBy: rule, freeAtMs } : longestRule(next, publishedAtMs, verdictAt)
+}

@@ -1,0 +1,23 @@
+/** Second byte of the keys in the upstream table; never reused. */
+export const UPSTREAM = {
+  settings: 1,
+  version: 2,
+  npmKeys: 3,
+  indexAliases: 4,
+  unhidden: 5,
+  cache: 6,
+  usesSince: 7,
+  pauses: 8,
+  files: 9,
+  imageTag: 10,
+  imageNames: 11,
+  routing: 12,
+  locks: 13,
+  lock: 14,
+  pinCount: 15,
+  quarantine: 16,
+  oldAddresses: 17,
+  oldAddressUses: 18,
+  oldAddressPolicies: 19,
+  mismatch: 20,
+} as const
