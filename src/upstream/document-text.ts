@@ -1,7 +1,9 @@
 import { gzipSync } from 'node:zlib'
+import { isWithinDepth } from '../archive/plain-value.js'
 import { unpackedText } from '../runtime/content/expansion.js'
 
 const TEXT_BYTES_MAX = 512 * 1024 * 1024
+const NESTING_LEVELS_MAX = 1_000
 
 /** An answer of an upstream, before anything has read it. */
 export interface ReceivedDocument {
@@ -29,4 +31,10 @@ export function textDocument(text: string): Uint8Array {
 
 export function jsonDocument(content: unknown): Uint8Array {
   return textDocument(JSON.stringify(content))
+}
+
+/** Checks JSON that is kept whole. Deeper values would overflow the stack when they are written again. @throws Error that names the limit */
+export function checkNesting(parsed: unknown): void {
+  if (!isWithinDepth(parsed, NESTING_LEVELS_MAX))
+    throw new Error(`it is nested more than ${NESTING_LEVELS_MAX} levels deep`)
 }

@@ -1,6 +1,6 @@
 import { unpackedText } from '../../../runtime/content/expansion.js'
 import type { ReceivedDocument } from '../../../upstream/document-text.js'
-import { documentText, textDocument } from '../../../upstream/document-text.js'
+import { checkNesting, documentText, textDocument } from '../../../upstream/document-text.js'
 import type { MergedPart, OfferedVersion, ReadDocument } from '../../../upstream/upstream-document.js'
 
 /**
@@ -24,6 +24,7 @@ export function readIndexDocument(answer: ReceivedDocument, name: string): ReadD
     const fieldLengthMax = 256
     if (entry.vers.length > fieldLengthMax || entry.cksum.length > fieldLengthMax) continue
     if (entry.name.toLowerCase() !== name.toLowerCase()) throw new Error(`it is not the index of ${name}`)
+    checkNesting(entry)
     lines.push(line)
     const publishedAtMs = Date.parse(String(entry.pubtime))
     versions.push({

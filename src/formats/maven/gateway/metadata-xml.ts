@@ -1,10 +1,9 @@
 // Writes `maven-metadata.xml`.
 
 import { escapedHtml } from '../../../gateway/files/escaped-html.js'
-import type { Version } from '../../../model/version.js'
 import type { SnapshotState } from '../model/maven-format.js'
 import { type PluginPrefix, splitName } from '../model/maven-format.js'
-import { MAVEN_VERSIONS } from '../model/maven-versions.js'
+import { sortedMavenVersions } from '../model/maven-versions.js'
 import type { NewestVersions } from '../model/newest-versions.js'
 
 /** An element with a text, or with other elements. One without content is left out. */
@@ -36,7 +35,7 @@ export function folderMetadata(
 }
 
 function elementsOf({ name, versions: all, latest, release, lastUpdated }: ArtifactListing): Element[] {
-  const versions = [...new Set(all as readonly Version[])].sort(MAVEN_VERSIONS.compare)
+  const versions = sortedMavenVersions(new Set(all))
   const versioning: Element[] = [
     ['latest', latest],
     ['release', release],

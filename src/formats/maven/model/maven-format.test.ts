@@ -6,7 +6,7 @@ import type { Version } from '../../../model/version.js'
 import { matchesWrite } from '../../../model/write-filter.js'
 import { versionOfFile } from './file-version.js'
 import { parseMavenPath } from './maven-path.js'
-import { MAVEN_RANGES, MAVEN_VERSIONS } from './maven-versions.js'
+import { MAVEN_RANGES, MAVEN_VERSIONS, sortedMavenVersions } from './maven-versions.js'
 
 test('only the group makes scopes, and a folded name begins like them', () => {
   const ref = parsePackageRef('maven:com.acme:web.api')
@@ -48,6 +48,7 @@ test('builds stand where their snapshot does, by their time', () => {
     '1.10',
   ] as Version[]
   expect(sorted.toReversed().sort(MAVEN_VERSIONS.compare)).toEqual(sorted)
+  expect(sortedMavenVersions(sorted.toReversed())).toEqual(sorted)
   expect(sorted.filter(MAVEN_VERSIONS.isPrerelease)).toEqual(sorted.slice(0, 4))
 })
 

@@ -5,7 +5,7 @@ import type { DependencyRules, RangeScheme } from '../../../model/file-format.js
 import { parseIntervals } from '../../../model/interval-ranges.js'
 import { quoted } from '../../../model/quoted.js'
 import type { Version, VersionScheme } from '../../../model/version.js'
-import { compareMavenVersions, compareTexts, hasEarlyQualifier } from './version-order.js'
+import { cachingComparison, compareMavenVersions, compareTexts, hasEarlyQualifier } from './version-order.js'
 
 export const SNAPSHOT = '-SNAPSHOT'
 
@@ -53,18 +53,26 @@ export const MAVEN_VERSIONS: VersionScheme = {
     })
   },
   identity: (version) => version,
-  compare(one, other) {
-    const [base, otherBase] = [baseVersionOf(one), baseVersionOf(other)]
-    if (base !== otherBase) return compareMavenVersions(base, otherBase) || compareTexts(base, otherBase)
-    const [build, otherBuild] = [buildOf(one), buildOf(other)]
-    return (
-      compareTexts(build?.timestamp ?? '', otherBuild?.timestamp ?? '') ||
-      (build?.number ?? 0) - (otherBuild?.number ?? 0) ||
-      compareTexts(one, other)
-    )
-  },
+  compare: (one, other) => compareWithBuilds(one, other, compareMavenVersions),
   isPrerelease: (version) => hasEarlyQualifier(baseVersionOf(version)),
   snapshotOf: (version) => buildOf(version)?.snapshot,
+}
+
+function compareWithBuilds(one: string, other: string, compareBases: typeof compareMavenVersions): number {
+  const [base, otherBase] = [baseVersionOf(one), baseVersionOf(other)]
+  if (base !== otherBase) return compareBases(base, otherBase) || compareTexts(base, otherBase)
+  const [build, otherBuild] = [buildOf(one), buildOf(other)]
+  return (
+    compareTexts(build?.timestamp ?? '', otherBuild?.timestamp ?? '') ||
+    (build?.number ?? 0) - (otherBuild?.number ?? 0) ||
+    compareTexts(one, other)
+  )
+}
+
+/** Returns versions in the order of {@link MAVEN_VERSIONS}, and is quicker for a long list. */
+export function sortedMavenVersions(versions: Iterable<string>): string[] {
+  const compareBases = cachingComparison()
+  return [...versions].sort((one, other) => compareWithBuilds(one, other, compareBases))
 }
 
 /** Maven's ranges, such as `[1.0,2.0)`. A version alone stands for itself, and a snapshot for all its builds. */

@@ -1,5 +1,5 @@
 import type { Version } from '../../../model/version.js'
-import { isMavenVersion, MAVEN_VERSIONS, SNAPSHOT } from './maven-versions.js'
+import { isMavenVersion, MAVEN_VERSIONS, SNAPSHOT, sortedMavenVersions } from './maven-versions.js'
 
 /** What the metadata of an artifact says beside its versions. */
 export interface NewestVersions {
@@ -35,5 +35,5 @@ function candidates(named: string | undefined, versions: readonly string[]): rea
 }
 
 function highest(versions: readonly string[]): string | undefined {
-  return (versions as readonly Version[]).toSorted(MAVEN_VERSIONS.compare).at(-1)
+  return sortedMavenVersions(versions).at(-1)
 }

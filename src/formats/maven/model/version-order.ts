@@ -26,6 +26,17 @@ export function compareMavenVersions(one: string, other: string): number {
   return compareLists(partsOf(one), partsOf(other))
 }
 
+/** Returns {@link compareMavenVersions} for one sort. It parses each version once. */
+export function cachingComparison(): typeof compareMavenVersions {
+  const cache = new Map<string, Part[]>()
+  const cachedPartsOf = (version: string) => {
+    const parts = cache.get(version) ?? partsOf(version)
+    cache.set(version, parts)
+    return parts
+  }
+  return (one, other) => compareLists(cachedPartsOf(one), cachedPartsOf(other))
+}
+
 /** Whether a version has a qualifier that comes before a release, such as `rc`. */
 export function hasEarlyQualifier(version: string): boolean {
   const isEarly = (part: Part): boolean =>

@@ -39,6 +39,12 @@ test('a document may have another name if its versions have the right one', () =
   )
 })
 
+test('a document is refused beyond 1,000 levels', () => {
+  const nested = (levels: number) => ({ other: JSON.parse('['.repeat(levels) + ']'.repeat(levels)) })
+  expect(read({}, nested(999)).offered).toEqual([])
+  expect(() => read({}, nested(1_000))).toThrow('more than 1000 levels')
+})
+
 test.each([
   [{ license: { type: 'MIT' } }, 'MIT'],
   [{ licenses: [{ type: 'MIT' }, 'ISC'] }, 'MIT OR ISC'],

@@ -1,6 +1,6 @@
 import { unpackedText } from '../../../runtime/content/expansion.js'
 import type { ReceivedDocument } from '../../../upstream/document-text.js'
-import { documentText, jsonDocument } from '../../../upstream/document-text.js'
+import { checkNesting, documentText, jsonDocument } from '../../../upstream/document-text.js'
 import { integrityFromHex } from '../../../upstream/integrity.js'
 import type { MergedPart, OfferedVersion, ReadDocument, Source } from '../../../upstream/upstream-document.js'
 
@@ -18,6 +18,7 @@ export function readNpmDocument(answer: ReceivedDocument, name: string): ReadDoc
   } catch {
     throw new Error(`it is not JSON, and begins with ${JSON.stringify(text.trim().slice(0, 40))}`)
   }
+  checkNesting(given)
   if (!isObject(given)) throw new Error(`it is not the document of ${name}`)
   const manifests = isObject(given.versions) ? given.versions : {}
   const times = isObject(given.time) ? given.time : {}

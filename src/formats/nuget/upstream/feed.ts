@@ -52,7 +52,8 @@ function readServiceIndex(body: Uint8Array): Resources {
   const addressOf = (types: readonly string[]) =>
     types
       .flatMap((type) => listed.filter((each) => textsOf(each, '@type').includes(type)))
-      .flatMap((each) => addressIn(each, '@id')?.replace(/\/+$/, '') ?? [])[0]
+      // Without the lookbehind, each slash of a long run would start a search to its end.
+      .flatMap((each) => addressIn(each, '@id')?.replace(/(?<!\/)\/+$/, '') ?? [])[0]
   const registrations = addressOf(REGISTRATIONS)
   if (registrations === undefined) throw new Error('its service index names no registrations')
   return { registrations, content: addressOf(['PackageBaseAddress/3.0.0']), search: addressOf(SEARCH) }
