@@ -13,6 +13,8 @@ export const COST_LIMITS = {
   inPlaceMsMax: 500,
   /** A reader fails only if it is over a limit in this many rounds in a row. Noise does not last that long. */
   roundsMax: 12,
+  /** A reader that takes seconds gets fewer rounds. */
+  roundsMsMax: 20_000,
 } as const
 
 /** The rest of the content fits beside it. */
@@ -51,8 +53,8 @@ export async function measureGrowth(
   for (let rounds = 1; ; rounds++) {
     const smallMs = await leastMs(3, () => isAccepted(row, small))
     const isProportional = largeMs <= growthMax * smallMs + allowanceMs
-    if (isProportional || rounds === COST_LIMITS.roundsMax)
-      return { sizeBytes, largeMs, smallMs, isProportional, rounds }
+    const isLastRound = rounds === COST_LIMITS.roundsMax || rounds * largeMs > COST_LIMITS.roundsMsMax
+    if (isProportional || isLastRound) return { sizeBytes, largeMs, smallMs, isProportional, rounds }
     largeMs = Math.min(largeMs, await leastMs(1, () => isAccepted(row, large)))
   }
 }

@@ -20,6 +20,11 @@ if (chosen.length === 0) throw new Error(`no format, reader or generator is name
 let failures = 0
 let worstInPlace = { ms: 0, title: 'none' }
 
+/** A job in place that costs less changes nothing in the result. */
+function notableMs(): number {
+  return Math.min(worstInPlace.ms, COST_LIMITS.inPlaceMsMax)
+}
+
 function fail({ title }: ReaderRow, why: string): void {
   failures++
   console.error(`FAILED ${title}: ${why}`)
@@ -38,16 +43,19 @@ async function checkGrowth(row: ReaderRow, sizeBytes: number): Promise<Growth> {
 }
 
 async function checkInPlace(row: ReaderRow, sizeBytes: number): Promise<void> {
-  const ms = await measureInPlaceMs(row, seed, sizeBytes, Math.min(worstInPlace.ms, COST_LIMITS.inPlaceMsMax))
+  const ms = await measureInPlaceMs(row, seed, sizeBytes, notableMs())
   if (ms > worstInPlace.ms) worstInPlace = { ms, title: row.title }
   if (ms > COST_LIMITS.inPlaceMsMax) fail(row, `it takes ${ms.toFixed(0)} ms in place`)
 }
 
 async function check(row: ReaderRow): Promise<void> {
-  const { sizeBytes, isProportional } = await checkGrowth(row, IN_PLACE_FILL_BYTES)
+  const { sizeBytes, largeMs, isProportional } = await checkGrowth(row, IN_PLACE_FILL_BYTES)
   if (!isProportional) return
-  if (row.format !== 'web UI') await checkInPlace(row, sizeBytes)
-  if (!values.quick && sizeBytes === IN_PLACE_FILL_BYTES) await checkGrowth(row, 10 * sizeBytes)
+  const isAccepted = sizeBytes === IN_PLACE_FILL_BYTES
+  // The main thread does the whole job at most.
+  const mayBeWorst = !isAccepted || largeMs > notableMs()
+  if (row.format !== 'web UI' && mayBeWorst) await checkInPlace(row, sizeBytes)
+  if (!values.quick && isAccepted) await checkGrowth(row, 10 * sizeBytes)
 }
 
 for (const row of chosen) await check(row).catch((error) => fail(row, String(error)))

@@ -7,7 +7,9 @@ import { IMAGE_READERS } from '../../../src/formats/oci/archive/image-readers.js
 import { SBOM_LIMITS, SBOM_READERS } from '../../../src/formats/oci/archive/sbom.js'
 import { BODY_READERS } from '../../../src/gateway/body-readers.js'
 import { BODIES } from '../../../src/gateway/edge/route-table.js'
+import { LIMITS } from '../../../src/model/limit.js'
 import { parsePackageId } from '../../../src/model/package-id.js'
+import { contentFileName } from '../../../src/model/path-contents.js'
 import { blobOf, imageOf } from '../../integration/image-fixture.js'
 import { zipOf } from '../../integration/wheel-fixture.js'
 import { type Generators, within } from './filler.js'
@@ -28,8 +30,10 @@ import { DISTRIBUTIONS } from './generators/pypi.js'
 import { SBOMS } from './generators/sbom.js'
 import { READMES, SOURCES } from './generators/web-ui.js'
 import { type ReaderRow, rows } from './reader-row.js'
+import { UPSTREAM_ROWS } from './upstream-rows.js'
 
 const IDS = {
+  file: parsePackageId('file:tools/a.bin@1'),
   pypi: parsePackageId('pypi:web@1.0'),
   maven: parsePackageId('maven:g:a@1'),
   go: parsePackageId(`go:${MODULE}@v1.0.0`),
@@ -84,6 +88,12 @@ export const READER_TABLE: readonly ReaderRow[] = [
     fileInMemory(bytes),
   ]),
 
+  rows('file', FILE_READERS.inspectFile, { 'length: bytes': (fill) => fill.repeat('a') }, (text) => [
+    IDS.file,
+    contentFileName(IDS.file),
+    fileInMemory(Buffer.from(text)),
+  ]),
+
   rows('maven', FILE_READERS.readPom, POMS, (pom) => ['a-1.pom', fileInMemory(pom)]),
   rows('maven', FILE_READERS.inspectMavenFile, POMS, (pom) => ['a-1.pom', fileInMemory(pom), IDS.maven]),
   rows('maven', FILE_READERS.inspectFile, POMS, (pom) => [IDS.maven, 'a-1.pom', fileInMemory(pom)]),
@@ -111,7 +121,11 @@ export const READER_TABLE: readonly ReaderRow[] = [
   rows('oci', IMAGE_READERS.readReferrerPage, REFERRER_PAGES, asPage),
   rows('oci', SBOM_READERS.readSbom, SBOMS, (sbom) => [Buffer.from(sbom), SBOM_LIMITS]),
 
-  rows('web UI', PAGE_READERS.formatReadme, READMES, (text) => [text, 'https://github.com/acme/web']),
+  // No page formats a longer readme.
+  rows('web UI', PAGE_READERS.formatReadme, READMES, (text) => [
+    text.slice(0, LIMITS.readmeBytesMax),
+    'https://github.com/acme/web',
+  ]),
   rows('web UI', PAGE_READERS.unpackBlock, TARS, (file) => [file, 'tar.gz' as const, 0]),
   rows('web UI', PAGE_READERS.unpackBlock, SDISTS, (file) => [file, 'sdist' as const, 0]),
   rows('web UI', PAGE_READERS.unpackBlock, ZIPS, (file) => [file, 'zip' as const, 0]),
@@ -131,4 +145,6 @@ export const READER_TABLE: readonly ReaderRow[] = [
     },
     ([diff]) => isText(diff),
   ),
+
+  UPSTREAM_ROWS,
 ].flat()
