@@ -66,7 +66,7 @@ function putPom(token: string, coordinates: string, ...elements: string[]): Prom
   return send(token, 'PUT', `/maven/${pathOf(coordinates, '.pom')}`, pomOf(coordinates, ...elements))
 }
 
-/** Each returns the status of its last request. */
+/** Each returns the status of its last request. `CASE=POM` in the environment keeps those with that text in their title. */
 const CASES = Object.entries<(token: string, name: string, team: string) => Promise<number>>({
   'Go zip with a deep path': (token, name) =>
     putModule(token, name, '', { [`${'A/'.repeat(12_000)}x.go`]: 'package x' }),
@@ -88,7 +88,7 @@ const CASES = Object.entries<(token: string, name: string, team: string) => Prom
     await pushOverHttp(url, token, `${team}/toy`, attachment)
     return send(token, 'POST', '/ggen.marketplace.v1.InventoryService/FindAffected', '{"query":"npm:none"}')
   },
-})
+}).filter(([title]) => title.includes(process.env.CASE ?? ''))
 
 /** How often each case has got each status. */
 const answers: Record<string, number> = {}
@@ -112,7 +112,8 @@ process.on('message', async (message) => {
   if (message === 'stop') {
     isStopping = true
     await Promise.all(calls)
-    assert(pagesServed > 0, 'the node has asked the upstream for no page')
+    const hasUpstream = CASES.some(([title]) => title.includes('upstream'))
+    assert(!hasUpstream || pagesServed > 0, 'the node has asked the upstream for no page')
     process.send?.(answers)
   }
 })

@@ -10,12 +10,13 @@ import { Ed25519Signer } from '../src/trust/signer.js'
 import { formatToken } from '../src/trust/token-text.js'
 import { type Figure, percentile, ratioFigure, valueFigure } from './figure.js'
 import { load, openLoop } from './load.js'
-import { claim, makeCluster, type NodeProcess, residentWithChildrenMib } from './nodes.js'
+import { allocatedByTreeMib, claim, makeCluster, type NodeProcess } from './nodes.js'
 import { NpmClient, npmArchive } from './npm-client.js'
 import { benchSigner } from './registration.js'
 
 const CALLERS = 4
-const READS = { perSecond: 100, forMs: 30_000 }
+/** `QUICK=1` in the environment only shows that it runs. */
+const READS = { perSecond: 100, forMs: process.env.QUICK ? 5_000 : 30_000 }
 const MEMORY_SAMPLE_MS = 50
 
 /** A reader, alone and while publishers and an upstream send small content that is costly to read. */
@@ -40,7 +41,7 @@ async function measure(node: NodeProcess): Promise<Figure[]> {
   await load({ inFlight: 1, forMs: 3_000 }, read)
   const usualMs = percentile(await openLoop(READS, read), 99)
 
-  const beforeMib = residentWithChildrenMib(node.child?.pid)
+  const beforeMib = allocatedByTreeMib(node.child?.pid)
   const callers = fork(new URL('./costly-content-main.js', import.meta.url), [url, ...tokens])
   // A process of its own takes the samples, so that they do not delay the reader.
   const sampler = fork(
@@ -68,7 +69,7 @@ async function measure(node: NodeProcess): Promise<Figure[]> {
         { name: 'alone', values: [usualMs] },
         { kind: 'ratio at most', of: 3 },
       ),
-      valueFigure('growth of the node and its workers, at its peak', peakMib - beforeMib, 'MiB', 300),
+      valueFigure('growth of node, gateway and workers, at its peak', peakMib - beforeMib, 'MiB', 300),
       valueFigure('their memory before', beforeMib, 'MiB'),
       ...Object.entries(answers).map(([name, count]) => valueFigure(name, count, 'times')),
     ]

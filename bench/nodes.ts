@@ -15,7 +15,7 @@ import { benchSigner } from './registration.js'
 export interface NodeProcess {
   readonly id: string
   readonly client: string
-  /** Set if the node has a gateway in its own process. */
+  /** Set if the node starts a gateway. */
   readonly gateway: string | undefined
   readonly folder: string
   /** Its data folder. */
@@ -91,16 +91,23 @@ export function allocatedMib(node: NodeProcess): number {
   return memoryMib(node.child?.pid, 'RssAnon')
 }
 
-/** Resident memory of a process and its children, MiB. Pages that they share count for each. */
-export function residentWithChildrenMib(pid: number | undefined): number {
-  const isInFamily = new RegExp(`^P?Pid:\\s+${pid}$`, 'm')
-  let kib = 0
-  for (const other of readdirSync('/proc').filter(Number)) {
-    // A process can end at any moment.
-    const status = quietly(() => readFileSync(`/proc/${other}/status`, 'utf8')) ?? ''
-    if (isInFamily.test(status)) kib += Number(/^VmRSS:\s+(\d+)/m.exec(status)?.[1] ?? 0)
-  }
-  return kib / 1_024
+/** As {@link allocatedMib}, for a process and all its descendants. Mapped files would count the program once for each. */
+export function allocatedByTreeMib(root: number | undefined): number {
+  const processes = readdirSync('/proc')
+    .filter(Number)
+    .map((pid) => {
+      // A process can end at any moment.
+      const status = quietly(() => readFileSync(`/proc/${pid}/status`, 'utf8')) ?? ''
+      return {
+        pid: Number(pid),
+        parent: Number(/^PPid:\s+(\d+)/m.exec(status)?.[1]),
+        kib: Number(/^RssAnon:\s+(\d+)/m.exec(status)?.[1] ?? 0),
+      }
+    })
+  const tree = processes.filter(({ pid }) => pid === root)
+  // The loop also visits what it adds.
+  for (const { pid } of tree) tree.push(...processes.filter(({ parent }) => parent === pid))
+  return tree.reduce((sum, { kib }) => sum + kib, 0) / 1_024
 }
 
 /** @param field of /proc/PID/status */
