@@ -1,22 +1,7 @@
 // A process of the pool that reads content.
 
-import { FILE_READERS } from '../archive/file-formats.js'
-import { PACKAGE_READERS } from '../archive/package-readers.js'
-import { IMAGE_READERS } from '../formats/oci/archive/image-readers.js'
-import { SBOM_READERS } from '../formats/oci/archive/sbom.js'
-import { BODY_READERS } from '../gateway/body-readers.js'
-import { INDEX_READERS } from '../gateway/index-readers.js'
 import { serveJobs } from '../runtime/content/serve-jobs.js'
-import { UPSTREAM_READERS } from '../upstream/upstream-readers.js'
+import { SERVED_READERS } from './served-readers.js'
 import { workerFile } from './worker-file.js'
 
-const readers = [
-  BODY_READERS,
-  FILE_READERS,
-  IMAGE_READERS,
-  INDEX_READERS,
-  PACKAGE_READERS,
-  SBOM_READERS,
-  UPSTREAM_READERS,
-].flatMap((table) => Object.values(table))
-await serveJobs(readers, workerFile('watchdog-worker'))
+await serveJobs(SERVED_READERS, workerFile('watchdog-worker'))

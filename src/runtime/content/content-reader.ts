@@ -9,7 +9,7 @@ export interface ContentReader<Read extends (...input: never[]) => unknown = (..
   readonly moduleUrl?: string
 }
 
-/** Gives each function of a table its key as a name. `src/workers/content-worker.ts` must list the table. */
+/** Gives each function of a table its key as a name. `src/workers/served-readers.ts` must list the table. */
 export function defineReaders<Table extends Readonly<Record<string, ContentReader['read']>>>(
   table: Table,
   traits: Pick<ContentReader, 'isLinear'> = {},
