@@ -4,16 +4,8 @@ import type { PackageMetadata } from '../model/metadata.js'
 import type { AddedFile } from '../model/release-file.js'
 import type { StoredFile } from '../runtime/content/content-reader.js'
 
+export { fileInMemory } from '../runtime/content/content-reader.js'
 export type { StoredFile }
-
-export function fileInMemory(bytes: Uint8Array): StoredFile {
-  return {
-    sizeBytes: bytes.length,
-    async *read(offset, lengthBytes) {
-      yield bytes.subarray(offset, offset + lengthBytes)
-    },
-  }
-}
 
 /** The caller closes the handle. */
 export async function fileOfHandle(handle: FileHandle): Promise<StoredFile> {

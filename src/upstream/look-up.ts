@@ -12,7 +12,7 @@ import { UpstreamFailure, unexpectedStatus } from './upstream-failure.js'
 /** Of the answer to a request for one byte. */
 const PART_BYTES_MAX = 4 * 1024
 /** Of a document as it is sent. */
-export const BODY_BYTES_MAX = 256 * 1024 * 1024
+const BODY_BYTES_MAX = 256 * 1024 * 1024
 
 /** The headers of a request for a file as it is. */
 export const UNENCODED = { accept: '*/*', 'accept-encoding': 'identity' } as const

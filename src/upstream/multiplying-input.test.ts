@@ -10,6 +10,7 @@ import { readNpmDocument } from '../formats/npm/upstream/npm-document.js'
 import { readSimplePage } from '../formats/pypi/upstream/pypi-page.js'
 import { IN_PLACE_BYTES_MAX, tryInPlace } from '../runtime/content/in-place.js'
 import { requestsTo } from './document-requests.js'
+import { ENTRIES_MAX } from './upstream-document.js'
 import { UPSTREAM_READERS } from './upstream-readers.js'
 import { isLicensed } from './upstream-rules.js'
 
@@ -74,5 +75,12 @@ test('a cargo registry is refused if its download template is very long', async 
   const script = new ScriptedUpstream().reply({ body: JSON.stringify({ dl: '{crate}'.repeat(1_000) }) })
   await expect(script.run(readCargoSettings(requestsTo(UPSTREAM, script)))).rejects.toThrow(
     'where crates are',
+  )
+})
+
+test('a list with too many versions never reaches the main thread', () => {
+  const lines = '{"name":"a","vers":"1","cksum":""}\n'.repeat(ENTRIES_MAX + 1)
+  expect(() => readIndexDocument(answerOf(Buffer.from(lines)), 'a')).toThrow(
+    `more than ${ENTRIES_MAX} versions`,
   )
 })

@@ -58,3 +58,12 @@ export interface MergedPart {
   readonly document: Uint8Array
   readonly versions: readonly string[]
 }
+
+/** The main thread holds the entries of a package, and applies the rules to each. */
+export const ENTRIES_MAX = 250_000
+
+/** A reader passes its entries through this. @throws Error that names the limit */
+export function withinEntryLimit(entries: readonly UpstreamEntry[]): readonly UpstreamEntry[] {
+  if (entries.length > ENTRIES_MAX) throw new Error(`it lists more than ${ENTRIES_MAX} versions or files`)
+  return entries
+}

@@ -53,10 +53,22 @@ export interface StoredFile {
   readonly sizeBytes: number
   /** Its hash in hex, if that is known. */
   readonly sha256?: string
+  /** Set if all of it is in memory. */
+  readonly bytes?: Uint8Array | undefined
   /** Yields exactly these bytes. The range is inside the file. */
   read(offset: number, lengthBytes: number): AsyncIterable<Uint8Array>
   /** A reader calls this for what it unpacks, before it works on that. It throws if that is too much for the main thread. */
   countUnpacked?(bytes: number): void
+}
+
+export function fileInMemory(bytes: Uint8Array): StoredFile {
+  return {
+    bytes,
+    sizeBytes: bytes.length,
+    async *read(offset, lengthBytes) {
+      yield bytes.subarray(offset, offset + lengthBytes)
+    },
+  }
 }
 
 export function isStoredFile(value: unknown): value is StoredFile {

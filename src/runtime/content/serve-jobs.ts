@@ -1,8 +1,9 @@
 // The main thread of a worker process.
+
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { defined } from '../../model/assert.js'
-import { type ContentReader, readerInModule, type StoredFile } from './content-reader.js'
+import { type ContentReader, fileInMemory, readerInModule, type StoredFile } from './content-reader.js'
 import { ceilingFor } from './watchdog.js'
 import {
   type DoneMessage,
@@ -46,14 +47,15 @@ async function outcomeOf(
         : readerInModule(moduleUrl, reader),
       `the reader ${reader} in the worker`,
     )
-    const whole = file === undefined ? input : input.with(file.position, fileOfParent(file.sizeBytes))
+    const whole = file === undefined ? input : input.with(file.position, fileOfParent(file))
     return { value: await read(...(whole as never[])) }
   } catch (error) {
     return { error: errorToMessage(error) }
   }
 }
 
-function fileOfParent(sizeBytes: number): StoredFile {
+function fileOfParent({ sizeBytes, bytes }: NonNullable<JobMessage['file']>): StoredFile {
+  if (bytes !== undefined) return fileInMemory(bytes)
   return {
     sizeBytes,
     async *read(offset, lengthBytes) {

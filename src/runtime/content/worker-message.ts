@@ -7,8 +7,10 @@ export interface JobMessage {
   readonly reader: string
   readonly moduleUrl: string | undefined
   readonly input: readonly unknown[]
-  /** Set if an argument is a file. The worker asks for its bytes as it needs them. */
-  readonly file: { readonly position: number; readonly sizeBytes: number } | undefined
+  /** Set if an argument is a file. Unless its bytes come along, the worker asks for them as it needs them. */
+  readonly file:
+    | { readonly position: number; readonly sizeBytes: number; readonly bytes: Uint8Array | undefined }
+    | undefined
   readonly budget: Budget
 }
 

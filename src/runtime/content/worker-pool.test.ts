@@ -7,6 +7,7 @@ import { budgetFor } from './budget.js'
 import { FairQueue } from './fair-queue.js'
 import { IN_PLACE_BYTES_MAX } from './in-place.js'
 import { POOL_LIMITS, WorkerPool } from './worker-pool.js'
+import { WorkerProcess } from './worker-process.js'
 
 const MIB = 1024 * 1024
 const CONTENT = Buffer.from('content')
@@ -128,6 +129,27 @@ test.each([
   await using pool = poolWith()
   const pid = await pool.run('bob', { ...FAULTY_READERS.pid, isLinear }, ...input)
   expect(pid === process.pid).toBe(isInPlace)
+})
+
+test('a document does not wait for archives, not even for those of its own sender', async () => {
+  await using pool = poolWith()
+  let open = () => {}
+  const opened = new Promise<void>((resolve) => {
+    open = resolve
+  })
+  const slow = {
+    sizeBytes: MIB,
+    async *read() {
+      await opened
+      yield Buffer.alloc(MIB)
+    },
+  }
+  using run = vi.spyOn(WorkerProcess.prototype, 'run')
+  const archives = ['bob', 'eve'].map((sender) => pool.run(sender, FAULTY_READERS.drain, slow))
+  await expect.poll(() => run.mock.calls.length).toBe(POOL_LIMITS.workersMax)
+  expect(await pool.run('bob', FAULTY_READERS.pid)).not.toBe(process.pid)
+  open()
+  await Promise.all(archives)
 })
 
 test('a closed pool has no workers, and starts none', async () => {

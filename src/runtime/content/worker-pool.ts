@@ -10,7 +10,7 @@ import { bytesBesideFile, hashOfInput } from './job-input.js'
 import { WorkerProcess } from './worker-process.js'
 
 export const POOL_LIMITS = {
-  /** A sender has one of them at most. */
+  /** For archives, and as many for documents. A sender has one of each at most. */
   workersMax: 2,
   /** A worker without a job is ended after this time. */
   idleMs: 30_000,
@@ -29,7 +29,11 @@ export interface WorkerPoolParts {
 
 /** Reads content in worker processes, which start on demand. A job past its budget ends its own worker, and nothing else. */
 export class WorkerPool implements ContentPool, AsyncDisposable {
-  readonly #queue = new FairQueue(POOL_LIMITS.workersMax)
+  /** A large archive takes many seconds, and no install must wait for that. */
+  readonly #queues = {
+    files: new FairQueue(POOL_LIMITS.workersMax),
+    documents: new FairQueue(POOL_LIMITS.workersMax),
+  }
   readonly #workers = new Set<WorkerProcess>()
   /** Each has the timer that ends it. */
   readonly #idle = new Map<WorkerProcess, NodeJS.Timeout>()
@@ -47,7 +51,8 @@ export class WorkerPool implements ContentPool, AsyncDisposable {
     ...input: Parameters<Read>
   ): Promise<Awaited<ReturnType<Read>>> {
     const inPlace = await tryInPlace(reader, input)
-    const { value } = inPlace ?? (await this.#queue.run(sender, () => this.#runInWorker(reader, input)))
+    const queue = this.#queues[input.some(isStoredFile) ? 'files' : 'documents']
+    const { value } = inPlace ?? (await queue.run(sender, () => this.#runInWorker(reader, input)))
     return value as Awaited<ReturnType<Read>>
   }
 
@@ -76,7 +81,7 @@ export class WorkerPool implements ContentPool, AsyncDisposable {
   }
 
   #take(): WorkerProcess {
-    // The worker that was used last, so that the other one can end.
+    // The worker that was used last, so that the others can end.
     const worker =
       [...this.#idle.keys()].findLast(({ isReusable }) => isReusable) ??
       new WorkerProcess(this.parts.workerFile)

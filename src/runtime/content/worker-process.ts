@@ -88,7 +88,7 @@ export class WorkerProcess implements AsyncDisposable {
       reader: reader.name,
       moduleUrl: reader.moduleUrl,
       input: input.map((each) => (each === file ? undefined : each)),
-      file: file && { position, sizeBytes: file.sizeBytes },
+      file: file && { position, sizeBytes: file.sizeBytes, bytes: file.bytes },
       budget,
     }
     const ranges: RunningJob['ranges'] = new Map()

@@ -2,6 +2,7 @@ import { unpackedText } from '../../../runtime/content/expansion.js'
 import type { ReceivedDocument } from '../../../upstream/document-text.js'
 import { checkNesting, documentText, textDocument } from '../../../upstream/document-text.js'
 import type { MergedPart, OfferedVersion, ReadDocument } from '../../../upstream/upstream-document.js'
+import { withinEntryLimit } from '../../../upstream/upstream-document.js'
 
 /**
  * Reads the file of a crate in the index of a cargo registry. Lines that no cargo can use are left out.
@@ -35,7 +36,7 @@ export function readIndexDocument(answer: ReceivedDocument, name: string): ReadD
       ...(entry.yanked === true && { isYanked: true }),
     })
   }
-  return { document: textDocument(`${lines.join('\n')}\n`), versions }
+  return { document: textDocument(`${lines.join('\n')}\n`), versions: withinEntryLimit(versions) }
 }
 
 /** Finds the line of a version. */

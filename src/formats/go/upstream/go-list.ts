@@ -1,6 +1,7 @@
 import { unpackedText } from '../../../runtime/content/expansion.js'
 import { jsonDocument } from '../../../upstream/document-text.js'
 import type { MergedPart, ReadDocument } from '../../../upstream/upstream-document.js'
+import { withinEntryLimit } from '../../../upstream/upstream-document.js'
 import type { VersionList } from '../model/go-format.js'
 import { fileName } from '../model/go-format.js'
 import { GO_VERSIONS, isCanonical } from '../model/go-versions.js'
@@ -15,7 +16,7 @@ export function readGoList(body: Uint8Array): ReadDocument {
   const versions = [...words].filter(isCanonical).sort(GO_VERSIONS.compare)
   const entries = versions.map((version) => ({ version: fileName(version, 'zip') }))
   const list: VersionList = { files: entries.map(({ version }) => version) }
-  return { document: jsonDocument(list), versions: [...entries, NO_FILE] }
+  return { document: jsonDocument(list), versions: [...withinEntryLimit(entries), NO_FILE] }
 }
 
 /** The answer to a query is that of the first upstream. */

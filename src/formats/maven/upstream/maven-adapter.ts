@@ -1,5 +1,4 @@
 import { hash } from 'node:crypto'
-import { MarketplaceError } from '../../../model/error.js'
 import { defineReaders } from '../../../runtime/content/content-reader.js'
 import { defineDocumentReaders } from '../../../runtime/content/expansion.js'
 import type { AbsenceTest, DocumentRequests } from '../../../upstream/document-requests.js'
@@ -16,13 +15,13 @@ import type { CachedEntry, FileId, UpstreamAdapter } from '../../../upstream/ups
 import type { UpstreamResponse } from '../../../upstream/upstream-client.js'
 import { readBody } from '../../../upstream/upstream-client.js'
 import type { ReadDocument, UpstreamEntry } from '../../../upstream/upstream-document.js'
-import { UpstreamFailure } from '../../../upstream/upstream-failure.js'
 import { aliasOfCachedName, fromCachedName, toCachedName } from '../model/changing-file.js'
 import { folderOf, splitName } from '../model/maven-format.js'
 import { METADATA_FILE } from '../model/maven-path.js'
 import { announcesModule, inspectCachedPom, licenseInPoms } from './maven-contents.js'
 import { mergeMavenListings, readMavenListing } from './maven-listing.js'
 
+const METADATA_BYTES_MAX = 16 * 1024 * 1024
 const CHECKSUM_BYTES_MAX = 4 * 1024
 
 export const MAVEN_UPSTREAM_READERS = {
@@ -78,7 +77,7 @@ async function list(name: string, requests: DocumentRequests): Promise<ReadDocum
   const answer = await requests.get(
     path,
     UNENCODED,
-    (response) => receiveDocument(requests, name, response),
+    (response) => receiveDocument(requests, name, response, METADATA_BYTES_MAX),
     isAbsent,
   )
   if (answer === undefined) return undefined
@@ -87,10 +86,7 @@ async function list(name: string, requests: DocumentRequests): Promise<ReadDocum
     answer.body,
     splitName(artifact).artifactId,
   )
-  return reading.catch((cause: Error) => {
-    if (cause instanceof MarketplaceError) return failUnusable(requests, name)(cause)
-    throw new UpstreamFailure(requests.upstream, `its metadata of ${name} ${cause.message}`, { cause })
-  })
+  return reading.catch(failUnusable(requests, name))
 }
 
 async function lookUpFile(

@@ -1,6 +1,9 @@
+import { XmlProblem } from '../../../archive/xml-tree.js'
 import { unpackedText } from '../../../runtime/content/expansion.js'
 import { jsonDocument } from '../../../upstream/document-text.js'
 import type { MergedPart, ReadDocument } from '../../../upstream/upstream-document.js'
+import { withinEntryLimit } from '../../../upstream/upstream-document.js'
+import type { ReadMetadata } from '../archive/read-metadata.js'
 import { readMetadata } from '../archive/read-metadata.js'
 import { folderOfFile } from '../model/file-version.js'
 import type { UpstreamListing } from '../model/maven-format.js'
@@ -9,13 +12,24 @@ import { newestOfAll } from '../model/newest-versions.js'
 
 /** Reads a `maven-metadata.xml`. Each version is listed by its POM. @throws Error that says what is wrong with it */
 export function readMavenListing(body: Uint8Array, artifactId: string): ReadDocument {
-  const { versions, ...others } = readMetadata(body)
+  const { versions, ...others } = metadataIn(body)
   const files = versions.map((version) => `${version}/${artifactId}-${version}.pom`)
   const listing: UpstreamListing = { files, ...others }
   // A document without entries would count as missing.
   const hasMore = others.plugins.length > 0 || others.snapshot !== undefined
   const entries = hasMore ? [...files, METADATA_FILE] : files
-  return { document: jsonDocument(listing), versions: entries.map((version) => ({ version })) }
+  return {
+    document: jsonDocument(listing),
+    versions: withinEntryLimit(entries.map((version) => ({ version }))),
+  }
+}
+
+function metadataIn(body: Uint8Array): ReadMetadata {
+  try {
+    return readMetadata(body)
+  } catch (cause) {
+    throw cause instanceof XmlProblem ? new Error(`its metadata ${cause.message}`, { cause }) : cause
+  }
 }
 
 /** The builds of a snapshot are those of the first listing, so that a later upstream cannot replace them. */

@@ -18,6 +18,8 @@ export interface PackumentSides {
   readonly hosted?: PackageAnswer | undefined
   /** That of the hosted package. */
   readonly readme?: string | undefined
+  /** They replace its maintainers. */
+  readonly owners?: readonly string[] | undefined
   readonly upstream?: UpstreamListingParts | undefined
 }
 
@@ -31,7 +33,7 @@ function renderNpmIndex(name: string, sides: PackumentSides, form: PackumentForm
 
 export function packumentOf(
   name: string,
-  { hosted, readme, upstream }: PackumentSides,
+  { hosted, readme, owners, upstream }: PackumentSides,
   form: PackumentForm,
 ): object | undefined {
   const own = hosted && hostedListing(hosted, readme)
@@ -40,7 +42,12 @@ export function packumentOf(
   if (listed === undefined) return undefined
   // Nobody knows which version is the latest, so no tool may be told.
   const isIncomplete = upstream !== undefined && whyIncomplete(upstream) !== undefined
-  return { ...renderPackument(listed, form), ...(isIncomplete && { 'dist-tags': {} }) }
+  const maintainers = owners?.map((owner) => ({ name: owner, email: '' }))
+  return {
+    ...renderPackument(listed, form),
+    ...(maintainers && { maintainers }),
+    ...(isIncomplete && { 'dist-tags': {} }),
+  }
 }
 
 /** Own tags win, but a patch of an old version does not become the latest. */

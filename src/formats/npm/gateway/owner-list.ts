@@ -1,5 +1,4 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify'
-import { type Document, makeDocument, textOf } from '../../../gateway/document.js'
 import type { GatewayParts } from '../../../gateway/gateway.js'
 import { badRequest, notFound } from '../../../gateway/gateway-error.js'
 import { findOwners, grantCommands, needsKey, removalCommands } from '../../../gateway/package-owners.js'
@@ -48,12 +47,6 @@ export async function ownerNames(
 ): Promise<string[]> {
   const owners = await findOwners(parts.callerOf(request).client, ref)
   return [...new Set(owners.map(({ login }) => login))]
-}
-
-/** Returns the full document of a package with other maintainers. */
-export async function withMaintainers(document: Document, names: readonly string[]): Promise<Document> {
-  const maintainers = names.map((name) => ({ name, email: '' }))
-  return makeDocument(document.type, JSON.stringify({ ...JSON.parse(await textOf(document)), maintainers }))
 }
 
 /**

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import type { FastifyInstance } from 'fastify'
 import { isUpstreamPackageName } from '../../../access/upstream/upstream-names.js'
 import { type Found, PackageAbsent } from '../../../gateway/cache/package-cache.js'
@@ -16,7 +17,7 @@ import { LATEST_TAG } from '../../../model/tag-name.js'
 import type { PackumentPart } from './npm-index.js'
 import { NPM_INDEX_READERS, SHORT_TYPE } from './npm-index.js'
 import { parseNpmName, versionInTarball } from './npm-name.js'
-import { isOwnerCommand, ownerNames, withMaintainers } from './owner-list.js'
+import { isOwnerCommand, ownerNames } from './owner-list.js'
 import { frameTarball } from './tarball-framing.js'
 import { UpstreamNpmPackage } from './upstream-package.js'
 
@@ -35,7 +36,7 @@ export function packageRoutes(app: FastifyInstance, parts: GatewayParts): void {
       const own = await findOwnDocument(asked, name, caller, short)
       if (short || !isOwnerCommand(request)) return own
       const names = await ownerNames(parts, request, parseNpmName(name))
-      return { ...own, item: await withMaintainers(own.item, names) }
+      return findDocument(asked, parseNpmName(name), caller, short, names)
     }
     const found = await findOnEitherSide(parts, caller, ownRefOf(name), {
       own: findOwn,
@@ -125,17 +126,19 @@ function asAsked(parts: GatewayParts, request: AskedName): GatewayParts {
 }
 
 /** Returns the document of a package, from the cache if nothing has changed. @throws PACKAGE_NOT_FOUND */
-export async function findDocument(
+async function findDocument(
   parts: GatewayParts,
   ref: PackageRef,
   caller: GatewayCaller,
   short: boolean,
+  owners?: readonly string[],
 ): Promise<Found<Document>> {
   // The cache finds a package by any spelling, but for npm `MD5` and `md5` are two packages.
   const spelling = ref.name === foldName(ref.name) ? '' : ` ${ref.name}`
+  const ofOwners = owners === undefined ? '' : ` ${hash('sha256', owners.join())}`
   const registryUrl = parts.url('/npm')
   return parts.packages.findDocument(
-    `npm ${short ? 'short' : 'full'}${spelling} ${registryUrl}`,
+    `npm ${short ? 'short' : 'full'}${spelling}${ofOwners} ${registryUrl}`,
     ref,
     caller,
     async (found) => {
@@ -149,7 +152,7 @@ export async function findDocument(
         caller,
         NPM_INDEX_READERS.renderNpmIndex,
         npmNameOf(ref),
-        { hosted: found, readme },
+        { hosted: found, readme, owners },
         { registryUrl, short },
       )
       if (document === undefined)

@@ -3,6 +3,7 @@ import type { ReceivedDocument } from '../../../upstream/document-text.js'
 import { checkNesting, documentText, jsonDocument } from '../../../upstream/document-text.js'
 import { integrityFromHex } from '../../../upstream/integrity.js'
 import type { MergedPart, OfferedVersion, ReadDocument, Source } from '../../../upstream/upstream-document.js'
+import { withinEntryLimit } from '../../../upstream/upstream-document.js'
 
 /**
  * Reads the document of an npm package, and keeps all of it but versions that nobody could install.
@@ -58,7 +59,7 @@ export function readNpmDocument(answer: ReceivedDocument, name: string): ReadDoc
   const document: Record<string, unknown> = { ...given, versions }
   // Readers list the entries of these, and a text would give one for each character.
   for (const field of ['time', 'dist-tags']) if (!isObject(document[field])) delete document[field]
-  return { document: jsonDocument(document), versions: offered }
+  return { document: jsonDocument(document), versions: withinEntryLimit(offered) }
 }
 
 /** Finds out where a version is. */

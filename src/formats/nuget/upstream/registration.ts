@@ -4,6 +4,7 @@ import type { DocumentRequests } from '../../../upstream/document-requests.js'
 import { jsonDocument } from '../../../upstream/document-text.js'
 import { failUnusable } from '../../../upstream/look-up.js'
 import type { OfferedVersion, ReadDocument } from '../../../upstream/upstream-document.js'
+import { withinEntryLimit } from '../../../upstream/upstream-document.js'
 import { UpstreamFailure } from '../../../upstream/upstream-failure.js'
 import { licenseAt } from '../archive/nuspec.js'
 import type { CatalogEntry, DependencyGroup } from '../model/catalog-entry.js'
@@ -126,7 +127,7 @@ function readRegistration(
   const entries = [...byVersion.values()].sort((one, other) =>
     NUGET_VERSIONS.compare(one.version, other.version),
   )
-  return { document: jsonDocument(entries), versions: entries.map(offeredBy) }
+  return { document: jsonDocument(entries), versions: withinEntryLimit(entries.map(offeredBy)) }
 }
 
 function hasItems(table: Table): boolean {

@@ -3,6 +3,7 @@ import type { ReceivedDocument } from '../../../upstream/document-text.js'
 import { documentText, jsonDocument } from '../../../upstream/document-text.js'
 import { integrityFromHex } from '../../../upstream/integrity.js'
 import type { MergedPart, OfferedVersion, ReadDocument, Source } from '../../../upstream/upstream-document.js'
+import { withinEntryLimit } from '../../../upstream/upstream-document.js'
 import type { UpstreamFile } from '../model/pypi-file.js'
 import { readProjectStatus, readSimplePage } from './pypi-page.js'
 
@@ -37,7 +38,7 @@ export function readPypiDocument(answer: ReceivedDocument, name: string): ReadDo
   if (files.size === 0 && status === undefined && !/^\s*\{|links for|repository-version/i.test(text))
     throw new Error(`it is a web page without files of ${name}`)
   const document = jsonDocument([...files.values()])
-  return { document, versions, ...(status && { status }) }
+  return { document, versions: withinEntryLimit(versions), ...(status && { status }) }
 }
 
 /** Finds out where a file or its metadata file is. */
