@@ -63,3 +63,16 @@ test('referrers beyond the first page are found, so those with low digests hide 
   expect((await relations.referrers(sha256('image'))).length).toBe(count)
   expect(step).toHaveBeenCalledTimes(count)
 })
+
+test("a publisher's indexes do not hide the one that has a scanner's SBOM", async () => {
+  const indexes = Array.from({ length: RELATIVES_MAX.indexes + 1 }, (_, at) => ({ digest: `index ${at}` }))
+  const relations = {
+    isScanner: (keyId: string) => keyId === 'scanner',
+    referrers: async (subject: string) => (subject === indexes.at(-1)?.digest ? [{ keyId: 'scanner' }] : []),
+    tagsAbout: () => [],
+    parents: async ({ digest }: { digest: string }) => (digest === 'image' ? indexes : []),
+  }
+  const roles = { of: async () => ({ attestations: [] }) }
+  const found = await attachmentsOf(relations as never, roles as never, { digest: 'image' } as never)
+  expect(found).toMatchObject([{ keyIds: ['scanner'] }])
+})

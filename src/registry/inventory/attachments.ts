@@ -60,7 +60,9 @@ export async function attachmentsOf(
     if (manifest !== undefined) found.push({ manifest, subject, keyIds: [manifest.keyId, ...others] })
   }
   const indexes = await indexesAround(relations, image)
-  for (const { digest } of [image, ...indexes]) {
+  // A publisher can push any number of indexes. So each one that names the image itself counts, also beyond the limit.
+  const further = indexes.length < RELATIVES_MAX.indexes ? [] : await relations.parents(image)
+  for (const digest of new Set([image, ...indexes, ...further].map((each) => each.digest))) {
     for (const referrer of await relations.referrers(digest)) add(referrer, digest)
     for (const tag of relations.tagsAbout(digest)) add(relations.manifest(tag.digest), digest, tag.keyId)
   }
