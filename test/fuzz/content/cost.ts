@@ -7,6 +7,8 @@ export const COST_LIMITS = {
   growthMax: 12,
   /** The same in CI, which no sound reader may come near. Quadratic work gives up to 100. */
   quickGrowthMax: 20,
+  /** A reader that sorts may grow this much more: 2,000 versions need 15 times the comparisons of 200. */
+  sortingFactor: 1.5,
   /** Large tables and texts do not fit the processor's caches, so they cost more for each byte even if the work is linear. */
   allowanceNsPerByte: 60,
   /** Of one job on the main thread. It leaves room for slow machines. */

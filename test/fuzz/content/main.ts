@@ -4,6 +4,7 @@ import { parseArgs } from 'node:util'
 import { COST_LIMITS, type Growth, IN_PLACE_FILL_BYTES, measureGrowth, measureInPlaceMs } from './cost.js'
 import type { ReaderRow } from './reader-row.js'
 import { READER_TABLE } from './reader-table.js'
+import { SORTING_READERS } from './upstream-rows.js'
 
 const { values } = parseArgs({
   options: {
@@ -36,7 +37,8 @@ function formatGrowth({ sizeBytes, largeMs, smallMs, rounds }: Growth): string {
 }
 
 async function checkGrowth(row: ReaderRow, sizeBytes: number): Promise<Growth> {
-  const growth = await measureGrowth(row, seed, sizeBytes, growthMax)
+  const factor = SORTING_READERS.includes(row.reader) ? COST_LIMITS.sortingFactor : 1
+  const growth = await measureGrowth(row, seed, sizeBytes, factor * growthMax)
   if (!growth.isProportional) fail(row, formatGrowth(growth))
   else if (values.only !== undefined) console.log(`${row.title}: ${formatGrowth(growth)}`)
   return growth

@@ -84,6 +84,17 @@ function renderedRegistration(cached: ReadDocument): Uint8Array {
   return INDEX.renderRegistration.read(REGISTRY_URL, 'web', [], listingOf(cached)).compressed
 }
 
+/** These spend most of their time on sorting versions. */
+export const SORTING_READERS: readonly ReaderRow['reader'][] = [
+  UPSTREAM.mergeMavenListings,
+  UPSTREAM.readGoList,
+  UPSTREAM.readRegistration,
+  INDEX.renderMavenIndex,
+  INDEX.renderGoIndex,
+  INDEX.renderNugetVersions,
+  INDEX.renderRegistration,
+]
+
 /** The part of `READER_TABLE` for what upstreams send, and for the indexes that are rendered from it. */
 export const UPSTREAM_ROWS: readonly ReaderRow[] = [
   rows('npm', UPSTREAM.readNpmDocument, PACKUMENTS, received, hasVersions),
