@@ -78,21 +78,33 @@ export interface CachedPackage<Protocol extends UpstreamProtocol = PackageManage
   readonly cached: Amount
 }
 
+type Versioned = Pick<UpstreamVersion, 'version'>
+
 /** Sorts versions, the highest first. Those that nobody can compare come last. @param of default: a package with semver */
-export function highestFirst<T extends { readonly version: string }>(
+export function highestFirst<T extends Versioned>(
   versions: readonly T[],
   of?: Omit<UpstreamVersionId, 'version'>,
 ): T[] {
+  return versions.toSorted(highestFirstOrder(of))
+}
+
+/** Returns the comparison for one such sort. */
+export function highestFirstOrder(
+  of?: Omit<UpstreamVersionId, 'version'>,
+): (one: Versioned, other: Versioned) => number {
   const scheme = of === undefined ? SEMVER : upstreamVersionsOf(of)
   // In other schemes, only valid versions are listed.
   if (scheme !== SEMVER)
-    return versions.toSorted((one, other) => scheme.compare(other.version as Version, one.version as Version))
-  return versions
-    .map((each) => ({ each, parts: splitVersion(each.version) }))
-    .sort(({ parts: one }, { parts: other }) =>
-      one && other ? compareVersionParts(other, one) : Number(!one) - Number(!other),
-    )
-    .map(({ each }) => each)
+    return (one, other) => scheme.compare(other.version as Version, one.version as Version)
+  const parsed = new Map<string, ReturnType<typeof splitVersion>>()
+  const partsOf = ({ version }: Versioned) => {
+    if (!parsed.has(version)) parsed.set(version, splitVersion(version))
+    return parsed.get(version)
+  }
+  return (first, second) => {
+    const [one, other] = [partsOf(first), partsOf(second)]
+    return one && other ? compareVersionParts(other, one) : Number(!one) - Number(!other)
+  }
 }
 
 /** In semver, in the normal form of PEP 440, and as Maven's versions usually say it. Flavors such as `-jre` are releases. */

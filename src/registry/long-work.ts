@@ -44,6 +44,26 @@ export class LongWork {
     return this.clock.monotonicMs() < this.#sliceEndMs ? undefined : this.#breathe()
   }
 
+  /** Collects what an iterator computes on demand. @throws as {@link step} */
+  async collect<T>(items: Iterable<T>): Promise<T[]> {
+    const all: T[] = []
+    for (const item of items) {
+      all.push(item)
+      const pausing = this.step()
+      if (pausing !== undefined) await pausing
+    }
+    return all
+  }
+
+  /** A stable merge sort. @throws as {@link step} */
+  async sorted<T>(items: readonly T[], compare: (one: T, other: T) => number): Promise<T[]> {
+    if (items.length <= STEPS) return this.collect(items.toSorted(compare))
+    const middle = items.length >> 1
+    const left = await this.sorted(items.slice(0, middle), compare)
+    const right = await this.sorted(items.slice(middle), compare)
+    return this.collect(merged(left, right, compare))
+  }
+
   async #breathe(): Promise<void> {
     await pause(this.clock, 0)
     if (this.#signal?.aborted) throw cancelled()
@@ -51,6 +71,21 @@ export class LongWork {
     if (nowMs >= this.#endMs) throw tooLong(this.what, this.allMs)
     this.#sliceEndMs = nowMs + SLICE_MS_MAX
   }
+}
+
+function* merged<T>(
+  left: readonly T[],
+  right: readonly T[],
+  compare: (one: T, other: T) => number,
+): Iterable<T> {
+  const isInOrder = compare(left.at(-1) as T, right[0] as T) <= 0
+  let taken = 0
+  for (const item of left) {
+    while (!isInOrder && taken < right.length && compare(item, right[taken] as T) > 0)
+      yield right[taken++] as T
+    yield item
+  }
+  yield* right.slice(taken)
 }
 
 function tooLong(what: string, allMs: number): MarketplaceError {

@@ -1,9 +1,11 @@
 import { FORMATS } from '../../model/format.js'
 import { totalBytes } from '../../model/release-file.js'
 import type { UpstreamVersion } from '../../model/upstream-description.js'
-import { highestFirst } from '../../model/upstream-description.js'
+import { highestFirstOrder } from '../../model/upstream-description.js'
 import { datesByFirstSight, releaseOf } from '../../model/upstream-package.js'
+import type { LongWork } from '../long-work.js'
 import type { KnownEntries, ListedEntry } from './listing.js'
+import { listEntries } from './listing.js'
 
 /** A version, and the names under which its files are offered or cached, the oldest first. */
 export interface DescribedRelease extends UpstreamVersion {
@@ -15,23 +17,30 @@ export interface DescribedRelease extends UpstreamVersion {
  * @param suppliers the upstream that offers each file
  * @returns the highest first
  */
-export function describeVersions(
-  of: KnownEntries['of'],
-  entries: readonly ListedEntry[],
+export async function describeVersions(
+  known: KnownEntries,
   suppliers: ReadonlyMap<string, string>,
-): DescribedRelease[] {
+  work: LongWork,
+): Promise<DescribedRelease[]> {
+  const { of } = known
   const hasFiles = FORMATS[of.protocol].files !== undefined
   const groups = new Map<string, ListedEntry[]>()
-  for (const entry of entries.toSorted(
-    (one, other) => (one.publishedAtMs ?? 0) - (other.publishedAtMs ?? 0),
-  )) {
+  for (const entry of listEntries(known)) {
+    await work.step()
     const isVersion = entry.origin === 'hosted' || !hasFiles
     const release = isVersion ? entry.file : releaseOf({ ...of, version: entry.file })
     if (!isVersion && release === entry.file) continue
     if (groups.get(release)?.push(entry) === undefined) groups.set(release, [entry])
   }
-  const versions = [...groups].flatMap(([version, all]) => describe(of, version, all, suppliers) ?? [])
-  return highestFirst(versions, hasFiles ? of : undefined)
+  const versions: DescribedRelease[] = []
+  for (const [version, all] of groups) {
+    await work.step()
+    all.sort((one, other) => (one.publishedAtMs ?? 0) - (other.publishedAtMs ?? 0))
+    const described = describe(of, version, all, suppliers)
+    if (described !== undefined) versions.push(described)
+  }
+  // Most upstreams list the lowest first.
+  return work.sorted(versions.reverse(), highestFirstOrder(of))
 }
 
 function describe(

@@ -20,7 +20,10 @@ export async function withAges(
   const cachedTimes = new Map(cached.map(({ version, publishedAtMs }) => [version, publishedAtMs]))
   const firstSeenAtMs = ({ version }: OfferedVersion) =>
     cachedTimes.get(datingFileOf({ ...of, version }) ?? '')
-  const files = offered.filter(({ version }) => releaseOf({ ...of, version }) !== version)
+  // The last entry of a list may stand for no file.
+  const files = offered
+    .slice(-AGES_ASKED_MAX - 1)
+    .filter(({ version }) => releaseOf({ ...of, version }) !== version)
   const times = new Map<string, number>()
   // An upstream that names no times makes each version new that this registry has not seen.
   let othersAtMs = datesByFirstSight(of.protocol) ? nowMs : 0

@@ -60,8 +60,8 @@ export interface ListedEntry extends Pick<UpstreamVersion, 'publishedAtMs' | 'he
   readonly isAllowed?: boolean
 }
 
-/** Merges hosted, offered and cached entries, and says of each where it comes from and what hides it. */
-export function listEntries(known: KnownEntries): ListedEntry[] {
+/** Merges hosted, offered and cached entries, and says of each where it comes from and what hides it. A caller can pause between them. */
+export function* listEntries(known: KnownEntries): Iterable<ListedEntry> {
   const { of, hosted, offered, takenDown, answer } = known
   const { identity } = upstreamVersionsOf(of)
   const overrides = new Map<string, ListedEntry['hold']>()
@@ -99,8 +99,9 @@ export function listEntries(known: KnownEntries): ListedEntry[] {
     return { ...entry, isAllowed, hold: offer?.isYanked && 'yanked' }
   }
 
-  const files = new Set([...offered.keys(), ...cached.keys()])
-  return [...hosted.filter(({ unpublished }) => !unpublished).map(hostedEntry), ...[...files].map(entryOf)]
+  for (const version of hosted) if (!version.unpublished) yield hostedEntry(version)
+  for (const file of offered.keys()) yield entryOf(file)
+  for (const file of cached.keys()) if (!offered.has(file)) yield entryOf(file)
 }
 
 function hostedEntry({ version, publishedAtMs, yanked }: HostedVersion): ListedEntry {

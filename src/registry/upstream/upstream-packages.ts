@@ -16,6 +16,7 @@ import type { ReachedUpstream } from '../../upstream/upstream-client.js'
 import type { OfferedVersion } from '../../upstream/upstream-document.js'
 import type { UpstreamResponse } from '../../upstream/upstream-documents.js'
 import { UpstreamFailure } from '../../upstream/upstream-failure.js'
+import { LongWork } from '../long-work.js'
 import { describeVersions } from './described-versions.js'
 import type { FoundUpstreamPackage } from './found-package.js'
 import { differencesOf, ruleAgainst, withRevision } from './found-package.js'
@@ -53,7 +54,7 @@ export class UpstreamPackages {
     const present = here.cached.filter((each) => !each.evicted && !isTakenDown(before, each))
     const { settings, outcome } = await this.#askWithNews(before, of, present, here.hosted.length > 0)
     const known = await this.#known(settings, of, here, outcome, true)
-    const entries = listEntries(withoutPlainOffers(known))
+    const entries = await this.#work().collect(listEntries(withoutPlainOffers(known)))
     if (isQuarantined(settings) && entries.every(ruleAgainst)) throw packageQuarantined(of)
     if (known.answer === 'complete') this.#noteWithdrawn(present, known.offered)
 
@@ -90,7 +91,7 @@ export class UpstreamPackages {
     const supplies = outcome?.supplies ?? []
     const upstream = supplies[0]?.upstream ?? routeOfFile(settings.route, here.cached[0]?.source).upstreams[0]
     const known = await this.#known(settings, of, here, outcome, mayAsk)
-    const releases = describeVersions(of, listEntries(known), suppliersIn(supplies))
+    const releases = await describeVersions(known, suppliersIn(supplies), this.#work())
     if (releases.length === 0 && (upstream === undefined || outcome?.kind === 'absent'))
       throw isQuarantined(settings) ? packageQuarantined(of) : packageMissing(of)
     const error = outcome?.kind === 'away' ? outcome.error : outcome && staleBecause(outcome)
@@ -124,6 +125,11 @@ export class UpstreamPackages {
     if (outcome.kind === 'away') throw outcome.error
     if (outcome.kind === 'absent') throw packageMissing(of, settings.route)
     return supplyOf(outcome, version)?.upstream
+  }
+
+  /** A long list lets other calls go in between. It has no time limit, because a busy machine must not fail it. */
+  #work(): LongWork {
+    return new LongWork(this.context.clock, 'a listing', Number.POSITIVE_INFINITY, {})
   }
 
   #look(of: UpstreamPackageId, minIndex: number) {
