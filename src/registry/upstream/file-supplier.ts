@@ -42,7 +42,8 @@ export async function findFileSupplier(
   const manifestId = { ...id, version: defined(manifestFileOf(id), 'the manifest of a file') }
   const stored = cached.find(({ version }) => version === manifestId.version)
   const source = (stored ?? cached[0])?.source
-  const inOrder = [...new Set([...upstreams.filter(({ upstream }) => upstream === source), ...upstreams])]
+  const preferred = source ?? lastSenderOf(context, question, manifestId)
+  const inOrder = [...new Set([...upstreams.filter(({ upstream }) => upstream === preferred), ...upstreams])]
   const positionOf = (name: string | undefined) => upstreams.findIndex(({ upstream }) => upstream === name)
 
   const mayAdd = async (upstream: ReachedUpstream): Promise<boolean> => {
@@ -76,6 +77,17 @@ export async function findFileSupplier(
 
 export function manifestFileOf({ protocol, name, version }: UpstreamVersionId): string | undefined {
   return FORMATS[protocol].files?.manifestOf?.(name, version)
+}
+
+/** Names the upstream in which this node has last found the manifest of another file. A large build asks for its jars before its POMs are stored. */
+function lastSenderOf(
+  { upstreamDocuments }: Context,
+  { id, upstreams }: FileQuestion,
+  manifestId: UpstreamVersionId,
+): string | undefined {
+  if (id.version === manifestId.version) return undefined
+  return upstreams.find((each) => upstreamDocuments.peek(each, subjectOf(manifestId))?.kind === 'document')
+    ?.upstream
 }
 
 /** Whether the first upstream has a file that was cached from it. If not, it has lost the version, or its token has expired. */
