@@ -58,6 +58,7 @@ export const SUITES = {
       'nuget',
       'inventory',
       'import-manager',
+      'import-merges',
       'namespaces',
       'oci-upstream',
       'oci-mirror',

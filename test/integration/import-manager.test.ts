@@ -1,44 +1,20 @@
 // Moves from mocks of Nexus and Artifactory. Real clients and a real Gitea are in test/moving/leave.mjs.
 
-import { readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { OLD_LAYOUTS } from '../../src/archive/file-formats.js'
 import { defined } from '../../src/model/assert.js'
 import { parsePackageId, parsePackageRef } from '../../src/model/package-id.js'
 import { serve } from '../moving/local-server.js'
-import { ADMIN_LOGIN, ManagerMock } from '../moving/manager-mock.js'
-import { FIRST_MS, type Product } from '../moving/old-repository.js'
-import { AdminSite } from './admin-site.js'
+import type { ManagerMock } from '../moving/manager-mock.js'
+import { FIRST_MS } from '../moving/old-repository.js'
 import { bodyOf, crateOf } from './crate-fixture.js'
 import { publishBody } from './gateway-fixture.js'
 import { imageOf } from './image-fixture.js'
+import { started } from './manager-fixture.js'
 import { pathOf, pomOf } from './pom-fixture.js'
 import { PASSWORD, ScriptedOci } from './scripted-oci.js'
 import { sdistOf, wheelOf } from './wheel-fixture.js'
 import { moduleZipOf, nupkgOf, pushOf } from './zip-fixtures.js'
-
-async function started(product: Product = 'nexus') {
-  const site = await AdminSite.start()
-  const old = await new ManagerMock(product).start()
-  onTestFinished(async () => {
-    old[Symbol.dispose]()
-    await site[Symbol.asyncDispose]()
-  })
-  writeFileSync(join(site.work, 'admin.txt'), ADMIN_LOGIN)
-  const line = `import ${product} ${old.url} --token-file admin.txt --url ${site.gateway.publicUrl}`
-  const move = (flags = '--yes', json = true) => site.run(`${line} ${flags}`, { json })
-  /** Saves the plan, lets `edit` change it, and follows it. */
-  const moveEdited = async (edit: (plan: ReturnType<typeof JSON.parse>) => void) => {
-    await move('--save-plan plan.json')
-    const plan = JSON.parse(readFileSync(join(site.work, 'plan.json'), 'utf8'))
-    edit(plan)
-    writeFileSync(join(site.work, 'plan.json'), JSON.stringify(plan))
-    return move('--plan plan.json')
-  }
-  const tokenOf = async (flags: string) => `Bearer ${(await site.command(`token create ${flags}`)).token}`
-  return { site, old, move, moveEdited, tokenOf }
-}
 
 const npmArchive = async (name: string, version: string, description = '') =>
   (await publishBody(name, version, { manifest: { description } })).archive
@@ -332,6 +308,8 @@ describe.each(['nexus', 'artifactory'] as const)('from %s', (product) => {
     })
     const { json } = await moveEdited((plan) => {
       plan.repositories.find(({ name }: { name: string }) => name === 'npm.org').copyCache = true
+      // As in a plan of 0.2.0.
+      delete plan.merge
     })
     expect(json.missing).toContainEqual(
       expect.objectContaining({ repository: 'own', cause: expect.stringContaining('third party') }),
@@ -342,7 +320,7 @@ describe.each(['nexus', 'artifactory'] as const)('from %s', (product) => {
         { name: 'npm-org', url: second, hasToken: false },
         { name: 'partner', url: first },
       ],
-      groups: [{ members: ['partner', 'npm-org'] }],
+      groups: [{ members: ['partner', 'npm-org'], merged: [] }],
     })
     await expect(site.client.getPackage(parsePackageRef('left-pad'))).rejects.toMatchObject({
       reason: 'PACKAGE_NOT_FOUND',

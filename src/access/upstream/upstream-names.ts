@@ -134,7 +134,8 @@ function routeWithoutGroup<T extends Upstream>(best: T, upstreams: readonly Upst
   return { upstreams: equals, isMerged: true, isByFile: true }
 }
 
-function isAskedByFile({ protocol }: Named): boolean {
+/** Whether the tools of a format take each file from the first repository that has it. */
+export function isAskedByFile({ protocol }: Pick<Named, 'protocol'>): boolean {
   return protocol !== 'oci' && FORMATS[protocol].files?.manifestOf !== undefined
 }
 

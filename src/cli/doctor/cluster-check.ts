@@ -6,6 +6,7 @@ import { checkBackupAge, checkBackupRights } from './backup-check.js'
 import { checkShownCertificates } from './certificate-check.js'
 import { judgeClocks } from './clock-check.js'
 import { type Finding, ok, problem } from './finding.js'
+import { checkImportedGroups } from './imported-group-check.js'
 import { judgeMembers } from './member-check.js'
 import { checkOldAddresses } from './old-address-check.js'
 import { judgeSpace } from './space-check.js'
@@ -42,6 +43,7 @@ export async function checkCluster(
       // Without a leader, these reads would only wait.
       ...(status.leader ? await context.withCluster(checkBackupRights, TIMEOUT_SECONDS, endpoints) : []),
       ...(status.leader ? await context.withCluster(checkOldAddresses, TIMEOUT_SECONDS, endpoints) : []),
+      ...(status.leader ? await context.withCluster(checkImportedGroups, TIMEOUT_SECONDS, endpoints) : []),
       ...judgeClocks(status, askedAt),
       // The client addresses of the nodes behind a URL may be those of another network.
       ...(endpoints.some(isUrl) ? [] : await checkShownCertificates(status.nodes, authority, Date.now())),

@@ -21,6 +21,7 @@ export type Check =
   | 'clock'
   | 'backups'
   | 'addresses'
+  | 'upstreams'
 
 /** The result of one check. */
 export interface Finding {

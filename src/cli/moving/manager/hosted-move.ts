@@ -23,7 +23,7 @@ import { listedSource } from './listed-source.js'
 import { type Entry, isOfPackage, type PackageEntry } from './listing.js'
 import { urlOf } from './manager.js'
 import type { Outcome } from './outcome.js'
-import { exactPattern, refOf } from './package-names.js'
+import { exactPattern, refOf, typedName } from './package-names.js'
 import type { Moved } from './plan-changes.js'
 
 const PATH_MOVES: Partial<Record<string, MovePath>> = formatsWith('movePath')
@@ -34,7 +34,7 @@ export interface HostedMoveParts extends Destination {
   /** As the user gave it. */
   readonly credentials: string | undefined
   readonly repositories: ReadonlyMap<string, Moved>
-  /** Patterns of the names that stay behind, unless they are reserved. */
+  /** Patterns of the names that stay behind, unless they are reserved or merged. */
   readonly thirdParty: ReadonlySet<string>
   readonly reserved: readonly NamePattern[]
   readonly maintainers: Maintainers
@@ -73,7 +73,7 @@ export class HostedMove implements Disposable {
     const first = files[0] as PackageEntry
     const { name } = first.kind
     const ref = refOf(remote.format, planned.folder === undefined ? name : `${planned.folder}/${name}`)
-    const obstacle = this.#obstacleTo(moved, name, ref)
+    const obstacle = await this.#obstacleTo(moved, name, ref)
     if (ref === undefined || obstacle !== undefined)
       return outcome.explain(remote.name, name, '', obstacle ?? 'no package here can have this name')
     const onRefused = (refused: Refused) => outcome.refuse(remote.name, name, refused)
@@ -99,7 +99,11 @@ export class HostedMove implements Disposable {
   }
 
   /** Says why a package must not move. */
-  #obstacleTo({ remote, planned }: Moved, name: string, ref: PackageRef | undefined): string | undefined {
+  async #obstacleTo(
+    { remote, planned }: Moved,
+    name: string,
+    ref: PackageRef | undefined,
+  ): Promise<string | undefined> {
     if (ref === undefined) return undefined
     const restricted = planned.restrict?.map((each) => parseScopeArgument(each, 'restrict').namespace)
     if (restricted !== undefined && !namespacesOf(ref).some((each) => each && restricted.includes(each)))
@@ -108,9 +112,13 @@ export class HostedMove implements Disposable {
       return 'the plan has no "registry" for its repository'
     const pattern = exactPattern(remote.format, name)
     const protocol = remote.format as UpstreamProtocol
-    if (this.parts.thirdParty.has(pattern) && !isReserved(this.parts.reserved, { protocol, name }))
-      return `it has the name of a third party, and the upstream lacks this file. To serve only your copies, add ${pattern} to "reserve" in the plan`
-    return undefined
+    if (!this.parts.thirdParty.has(pattern) || isReserved(this.parts.reserved, { protocol, name }))
+      return undefined
+    const obstacle = `it has the name of a third party, and the upstream lacks this file. To serve only your copies, add ${pattern} to "reserve" in the plan`
+    if (protocol === 'oci') return obstacle
+    const [shared] = await this.parts.client.upstreams.sharedNames([ref])
+    if (shared?.isMerged) return undefined
+    return `${obstacle}. To serve both, add ${typedName(protocol, name)} to "merge"`
   }
 
   #sourceOf({ remote }: Moved): Promise<Source> {

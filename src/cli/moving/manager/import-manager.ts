@@ -1,8 +1,11 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
+import { isReserved } from '../../../access/upstream/upstream-names.js'
 import type { MarketplaceClient } from '../../../client/marketplace-client.js'
 import { counted, formatCount } from '../../../model/count.js'
 import { MarketplaceError } from '../../../model/error.js'
+import { upstreamNameOf } from '../../../model/format.js'
+import { foldedKey } from '../../../model/package-id.js'
 import type { CommandContext } from '../../command-context.js'
 import { EXIT, ToldInResult } from '../../exit-code.js'
 import { concurrencyOf } from '../../packages/import.js'
@@ -17,12 +20,14 @@ import { Listing } from './listing.js'
 import { inOrderOfGroups, isServed, makePlan } from './make-plan.js'
 import type { OpenManager, RemoteRepository, RemoteSettings, RepositoryManager } from './manager.js'
 import type { ManagerOptions, Product } from './manager-commands.js'
+import { readNamesHere } from './name-changes.js'
 import { NameSurvey } from './name-survey.js'
 import { openNexus } from './nexus.js'
 import type { Outcome } from './outcome.js'
 import { type Plan, parsePlan } from './plan.js'
 import { missingChanges, movedRepositories } from './plan-changes.js'
 import { planLines } from './plan-lines.js'
+import type { NamesHere } from './planned-merges.js'
 import { hasFilesToMove, runMove } from './run-move.js'
 
 const MANAGERS: Readonly<Record<Product, OpenManager>> = {
@@ -59,8 +64,9 @@ export async function importManager(
       : inOrderOfGroups(settings.repositories.filter(isServed)).filter(({ kind }) => kind !== 'group')
     await using listing = await Listing.open()
     await listAll(context, manager, toList, listing)
-    const here = { ...(await client.upstreams.list()), isPrivate, sourceUrl: server.base }
-    const plan = saved ?? makePlan(settings, await surveyOf(listing, remotes), here)
+    const names = await readNamesHere(client)
+    const here = { ...(await client.upstreams.list()), names, isPrivate, sourceUrl: server.base }
+    const plan = saved ?? makePlan(settings, await surveyOf(listing, remotes, names), here)
     const moved = movedRepositories(plan, remotes)
     const changes = await missingChanges(client, plan, moved, server.base)
 
@@ -140,8 +146,11 @@ async function listAll(
 async function surveyOf(
   listing: Listing,
   remotes: ReadonlyMap<string, RemoteRepository>,
+  { merged, reserved }: NamesHere,
 ): Promise<NameSurvey> {
-  const survey = new NameSurvey(remotes)
+  // A merged name below a reserved prefix is a public library of the company itself.
+  const ofOthers = merged.filter((ref) => !isReserved(reserved, upstreamNameOf(ref)))
+  const survey = new NameSurvey(remotes, new Set(ofOthers.map(foldedKey)))
   for await (const entries of listing.groups()) survey.add(entries)
   return survey
 }

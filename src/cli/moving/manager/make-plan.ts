@@ -10,10 +10,12 @@ import { hasPaths, membersOf, type RemoteRepository, type RemoteSettings } from 
 import type { NameSurvey } from './name-survey.js'
 import type { Plan, PlannedRepository, PlannedUpstream } from './plan.js'
 import { plannedAccounts } from './planned-accounts.js'
+import { mayMerge, type NamesHere, wasServedTogether } from './planned-merges.js'
 
 /** What this registry has before the move. */
 export interface Destination extends Pick<ShownUpstreams, 'upstreams' | 'groups'> {
   readonly isPrivate: boolean
+  readonly names: NamesHere
   /** Address of the other registry. An upstream that leads there is left from a copy of a cache. */
   readonly sourceUrl: string
 }
@@ -77,9 +79,16 @@ export function makePlan(settings: RemoteSettings, survey: NameSurvey, here: Des
     cannotMove.push(
       'rights for each repository: a publisher here can publish new names in every format. Give roles for scopes to limit that',
     )
+  const planned = { repositories: repositories.map(({ planned }) => planned), reserve: survey.reserved() }
+  const isOpen = (name: string) => readersOf(name) === undefined
+  const publicCaches = proxiesWithPublicNames(served, upstreams, here).filter(isOpen)
+  const merged = survey.mixed
+    .map((each) => ({ ...each, cachedIn: each.cachedIn.filter((name) => publicCaches.includes(name)) }))
+    .filter((each) => each.hostedIn.every(isOpen) && wasServedTogether(each, served))
+    .filter(({ ref }) => mayMerge(ref, planned, here.names))
   return {
-    repositories: repositories.map(({ planned }) => planned),
-    reserve: survey.reserved(),
+    ...planned,
+    merge: merged.map(({ typedName }) => typedName).sort(),
     groups: planGroups(served, upstreams, here),
     thirdParty: survey.thirdParty,
     cannotMove: [
@@ -173,6 +182,23 @@ function freeName(repository: string, taken: readonly { readonly name: string }[
 function looksPrivate(url: string): boolean {
   const { protocol, hostname } = new URL(url)
   return protocol === 'http:' || !hostname.includes('.') || isIP(hostname) !== 0
+}
+
+/** Returns the proxies whose cached names every upstream may learn. A remote in a private network counts only if its format has no public one. */
+function proxiesWithPublicNames(
+  repositories: readonly RemoteRepository[],
+  upstreams: ReadonlyMap<string, PlannedUpstream>,
+  here: Destination,
+): string[] {
+  const proxies = repositories.filter(({ name }) => upstreams.has(name))
+  const isPublic = ({ name }: RemoteRepository) => !upstreams.get(name)?.privateNetwork
+  const publicFormats = [
+    ...proxies.filter(isPublic).map(({ format }) => format),
+    ...here.upstreams.filter(({ mayBePrivate }) => !mayBePrivate).map(({ protocol }) => protocol),
+  ]
+  return proxies
+    .filter((proxy) => !proxy.hasRemoteLogin && (isPublic(proxy) || !publicFormats.includes(proxy.format)))
+    .map(({ name }) => name)
 }
 
 /** One space serves all groups of a format, so it gets one order. An order that an admin has set here stays. */

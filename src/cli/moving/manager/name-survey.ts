@@ -2,6 +2,7 @@
 
 import { counted } from '../../../model/count.js'
 import { groupBy } from '../../../model/group-by.js'
+import { foldedKey, type PackageRef } from '../../../model/package-id.js'
 import { type Entry, isOfPackage, type PackageEntry } from './listing.js'
 import { areOtherBytes, hasPaths, type RemoteRepository } from './manager.js'
 import { exactPattern, refOf, scopesOf, typedName } from './package-names.js'
@@ -25,6 +26,15 @@ interface HostedName {
   readonly isThirdParty: boolean
 }
 
+/** A package that is both in hosted repositories and in the caches of proxies. */
+export interface MixedName {
+  readonly ref: PackageRef
+  /** Such as `npm:left-pad`. */
+  readonly typedName: string
+  readonly hostedIn: readonly string[]
+  readonly cachedIn: readonly string[]
+}
+
 export interface Restrictions {
   /** For each repository with limited readers. */
   readonly scopes: ReadonlyMap<string, readonly string[]>
@@ -35,13 +45,18 @@ export interface Restrictions {
 export class NameSurvey {
   /** Sentences about what cannot move. */
   readonly problems: string[] = []
+  readonly mixed: MixedName[] = []
   readonly #hosted: HostedName[] = []
   /** The scopes in which others have packages, each after its format. */
   readonly #publicScopes = new Set<string>()
   /** The number of listed paths that fit no package, by repository. */
   readonly #strayFiles = new Map<string, number>()
 
-  constructor(private readonly repositories: ReadonlyMap<string, RemoteRepository>) {}
+  /** @param knownThirdParty the folded keys of packages that are those of others, even if no proxy has them in its cache today */
+  constructor(
+    private readonly repositories: ReadonlyMap<string, RemoteRepository>,
+    private readonly knownThirdParty: ReadonlySet<string>,
+  ) {}
 
   /** @param entries those of one package, or one other entry */
   add(entries: readonly Entry[]): void {
@@ -60,7 +75,18 @@ export class NameSurvey {
       return
     }
     const repositories = [...new Set(hosted.map(({ repository }) => repository))]
-    const isThirdParty = hosted.length < files.length || repositories.every((each) => THIRD_PARTY.test(each))
+    const cached = files.filter((each) => !isHosted(each))
+    if (format !== 'oci' && hosted.length > 0 && cached.length > 0 && !hidesHostedFile(files, isHosted))
+      this.mixed.push({
+        ref,
+        typedName: typedName(format, kind.name),
+        hostedIn: repositories,
+        cachedIn: [...new Set(cached.map(({ repository }) => repository))],
+      })
+    const isThirdParty =
+      cached.length > 0 ||
+      this.knownThirdParty.has(foldedKey(ref)) ||
+      repositories.every((each) => THIRD_PARTY.test(each))
     const scopes = scopesOf(ref)
     if (isThirdParty) for (const scope of scopes) this.#publicScopes.add(`${format} ${scope}`)
     if (hosted.length > 0) this.#hosted.push({ format, name: kind.name, scopes, repositories, isThirdParty })
@@ -132,7 +158,6 @@ export class NameSurvey {
   }
 
   #findOtherContents(files: readonly PackageEntry[]): void {
-    const fileOf = ({ kind, path }: PackageEntry) => `${kind.version} ${kind.cachedAs ?? path}`
     const told = new Set<string>()
     for (const [first, ...others] of groupBy(files, fileOf).values()) {
       const other = others.find(({ hashes }) => first !== undefined && areOtherBytes(first.hashes, hashes))
@@ -144,4 +169,16 @@ export class NameSurvey {
       )
     }
   }
+}
+
+function fileOf({ kind, path }: PackageEntry): string {
+  return `${kind.version} ${kind.cachedAs ?? path}`
+}
+
+/** Whether a proxy comes first with other bytes for a hosted file. An own version wins here, so a merge would change what builds get. */
+function hidesHostedFile(files: readonly PackageEntry[], isHosted: (entry: Entry) => boolean): boolean {
+  return [...groupBy(files, fileOf).values()].some(([first, ...others]) => {
+    if (first === undefined || isHosted(first)) return false
+    return others.some((other) => isHosted(other) && areOtherBytes(first.hashes, other.hashes))
+  })
 }

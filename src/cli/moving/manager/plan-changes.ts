@@ -1,10 +1,11 @@
 import type { AccessChange } from '../../../access/access-change.js'
 import { formatAccessScope } from '../../../access/access-scope.js'
 import { toOldPath } from '../../../access/upstream/old-address-change.js'
-import { toUpstreamName, type Upstream } from '../../../access/upstream/upstream.js'
+import { type NamePattern, toUpstreamName, type Upstream } from '../../../access/upstream/upstream.js'
+import { isAskedByFile } from '../../../access/upstream/upstream-names.js'
 import type { ShownOldAddress } from '../../../client/calls/upstream-calls.js'
 import type { MarketplaceClient } from '../../../client/marketplace-client.js'
-import { parsePatternArgument, readUpstream } from '../../../client/typed-upstream.js'
+import { readUpstream } from '../../../client/typed-upstream.js'
 import type { PackageManager } from '../../../model/format.js'
 import type { OldAddress } from '../../../model/old-address.js'
 import type { Namespace } from '../../../model/package-id.js'
@@ -15,6 +16,7 @@ import { limitingChanges, parseRestrictable, policiesTooNew, storesPolicies } fr
 import { canCopyCache, isServed } from './make-plan.js'
 import type { RemoteRepository } from './manager.js'
 import { hasPaths, membersOf } from './manager.js'
+import { missingNameChanges, readNamesHere } from './name-changes.js'
 import { type Plan, type PlannedRepository, type PlannedUpstream, planInvalid } from './plan.js'
 
 /** A repository of a plan, with what the other registry says about it today. */
@@ -64,16 +66,16 @@ export async function missingChanges(
   moved: readonly Moved[],
   sourceUrl: string,
 ): Promise<AccessChange[]> {
-  const { restrictedScopes } = await client.people.settings()
+  const names = await readNamesHere(client)
   const here = await client.upstreams.list()
   const { policies } = await client.policies.list()
   const changes: AccessChange[] = []
   for (const text of new Set(moved.flatMap(({ planned }) => planned.restrict ?? []))) {
     const scope = parseScopeArgument(text, 'restrict')
-    if (!restrictedScopes.includes(formatAccessScope(scope))) changes.push({ action: 'restrictScope', scope })
+    if (!names.restrictedScopes.includes(formatAccessScope(scope)))
+      changes.push({ action: 'restrictScope', scope })
   }
-  for (const packages of plan.reserve.map((each) => parsePatternArgument(each, 'reserve')))
-    if (!here.reserved.includes(packages)) changes.push({ action: 'reserveNames', packages })
+  changes.push(...missingNameChanges(plan, names))
   const kept = new Set(
     here.upstreams.filter(({ url }) => !url.startsWith(`${sourceUrl}/`)).map(({ name }) => name),
   )
@@ -89,7 +91,7 @@ export async function missingChanges(
       action: 'setUpstreamGroup',
       group: toUpstreamName(name, 'groups'),
       members: members.map((each) => toUpstreamName(each, 'members')),
-      merged: [],
+      merged: mergedIn(members, moved),
     })
   for (const { planned } of moved.filter((each) => each.planned.replaceable)) {
     const namespace = toNamespaceOrPrefix(`file:${planned.folder}/*`, 'folder')
@@ -97,6 +99,17 @@ export async function missingChanges(
     if (!hasRule) changes.push({ action: 'setPolicy', namespace, replaceable: ['*'] })
   }
   return [...changes, ...(await missingAddresses(client, moved))]
+}
+
+/** In Maven, the old group took each file from the first proxy that had it. A group here does so if it merges every name. */
+function mergedIn(members: readonly string[], moved: readonly Moved[]): NamePattern[] {
+  const isByFile = moved.some(
+    ({ remote, planned: { upstream } }) =>
+      upstream !== undefined &&
+      members.includes(upstream.name) &&
+      isAskedByFile(upstreamOf(remote, upstream)),
+  )
+  return isByFile ? ['*' as NamePattern] : []
 }
 
 /** @throws MEMBERS_OUTDATED if a new address could not keep its readers */

@@ -18,7 +18,11 @@ export function planLines(plan: Plan, remotes: ReadonlyMap<string, RemoteReposit
     ),
     ...section('Reserved, so that no upstream is asked for them:', plan.reserve),
     ...section(
-      'Names of third parties. A copy here would hide the upstream\'s package, so they move only if you add them to "reserve":',
+      'Your versions beside those of the upstream, as with `upstream unhide --merge`. Check that you trust their public side:',
+      plan.merge ?? [],
+    ),
+    ...section(
+      'Names of third parties. They move only if they are in "merge", or in "reserve", which hides the upstream\'s package:',
       plan.thirdParty,
     ),
     ...section('Let your load balancer pass these addresses of images on to the gateways:', ofImages),

@@ -42,6 +42,8 @@ export interface Plan {
   readonly repositories: readonly PlannedRepository[]
   /** Names that no upstream is asked for. */
   readonly reserve: readonly string[]
+  /** Names that get own versions beside those of upstreams, such as `npm:left-pad`. Plans of 0.2.0 lack the field. */
+  readonly merge?: readonly string[] | undefined
   /** The order of the upstreams of each format. */
   readonly groups: readonly { readonly name: string; readonly members: readonly string[] }[]
   /** The rest is only for people to read. */
@@ -68,6 +70,7 @@ const PLAN: Shape = {
     },
   ],
   reserve: ['text'],
+  'merge?': ['text'],
   groups: [{ name: 'text', members: ['text'] }],
   thirdParty: ['text'],
   cannotMove: ['text'],
