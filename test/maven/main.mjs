@@ -2,7 +2,7 @@
 //
 //   node test/maven/main.mjs          all parts, with three killed leaders
 //   node test/maven/main.mjs --quick  one leader, a tenth of the versions, and no real project
-//   node test/maven/main.mjs tools    some of the parts: versions, tools, plugins, kills, project
+//   node test/maven/main.mjs tools    some of the parts: versions, tools, plugins, kills, project, upstreams
 //
 // Each part first runs with the network, and fills a local repository from Central. That is the upstream of the run that counts.
 import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs'
@@ -15,11 +15,12 @@ import { runMarket } from '../upstream/claimed-cluster.mjs'
 import { runWithLoopbackOnly } from '../upstream/loopback-only.mjs'
 import { deployInTurn, useGradlePlugin, useMavenPlugin, workDuringKills } from './deploys.mjs'
 import { buildApplication } from './real-project.mjs'
+import { buildWithSeveralUpstreams } from './several-upstreams.mjs'
 import { Builder, installMavens, MAVENS } from './tools.mjs'
 import { CACHE, startUpstream } from './upstream.mjs'
 import { compareWithMaven } from './versions.mjs'
 
-const PARTS = ['tools', 'plugins', 'kills', 'project', 'versions']
+const PARTS = ['tools', 'plugins', 'kills', 'project', 'versions', 'upstreams']
 const POLL_MS = 2_000
 const DEPENDENCIES_MIN = 200
 // `--isolated` is for the second start of this program, inside the network namespace.
@@ -141,7 +142,9 @@ async function run(parts) {
 
 if (!isolated) {
   await installMavens()
-  const needed = new Set(wanted.map((part) => (['kills', 'versions'].includes(part) ? 'tools' : part)))
+  const needed = new Set(
+    wanted.map((part) => (['kills', 'versions', 'upstreams'].includes(part) ? 'tools' : part)),
+  )
   const missing = [...needed].filter((part) => !existsSync(join(CACHE, 'filled', part)))
   if (missing.length > 0) {
     console.log(`filling the local repository for ${missing.join(', ')}`)
@@ -156,5 +159,6 @@ if (wanted.includes('versions')) {
   const count = quick ? 10_000 : 100_000
   await check(`${count} pairs of versions have the order of Maven`, () => compareWithMaven(count))
 }
-if (wanted.some((part) => part !== 'versions')) await run(wanted)
+if (wanted.includes('upstreams')) await withRegistry(1, await startUpstream(), buildWithSeveralUpstreams)
+if (wanted.some((part) => !['versions', 'upstreams'].includes(part))) await run(wanted)
 exitWithVerdict()

@@ -60,12 +60,10 @@ export class Builder extends User {
    * @param uses other libraries as `{ id, mark }`. It compiles only against exactly those builds
    */
   deploy(id, mark, uses = []) {
-    const classOf = (each) => each.split(':')[1].replace(/\W/g, '').toUpperCase()
-    const calls = uses.map((each) => `${classOf(each.id)}.${each.mark}();`).join(' ')
-    const source = `public class ${classOf(id)} { public static void ${mark}() { ${calls} } }`
+    const { className, source } = sourceOf(id, mark, uses)
     const [group, name, version] = id.split(':')
     const needs = uses.map((each) => each.id)
-    this.put({ [`src/main/java/${classOf(id)}.java`]: source })
+    this.put({ [`src/main/java/${className}.java`]: source })
     if (this.kind === 'maven') {
       this.put({ 'pom.xml': pomOf(id, COMPILER, dependingOn(...needs)) })
       return this.build('deploy')
@@ -90,6 +88,14 @@ export class Builder extends User {
     })
     return this.build('publish', '--refresh-dependencies')
   }
+}
+
+/** Returns the class of a library, whose method `mark` calls those of the libraries that it `uses`. */
+export function sourceOf(id, mark, uses = []) {
+  const classOf = (each) => each.split(':')[1].replace(/\W/g, '').toUpperCase()
+  const calls = uses.map((each) => `${classOf(each.id)}.${each.mark}();`).join(' ')
+  const source = `public class ${classOf(id)} { public static void ${mark}() { ${calls} } }`
+  return { className: classOf(id), source }
 }
 
 const JAVA_ONLY = [
