@@ -1,3 +1,4 @@
+import { indexBytesOf } from '../model/package-description.js'
 import type { RegistryContext } from '../registry/context.js'
 import { changePackage } from '../registry/package/change-package.js'
 import { describePackage, FILE_BYTES } from '../registry/package/describe-package.js'
@@ -32,6 +33,7 @@ export function packageMethods(
         const demand = {
           ...readDemandFromMessage(request),
           npmManifests: request.npmManifests,
+          indexMetadata: request.indexMetadata,
           versions: request.versions,
         }
         for await (const part of describePackage(registry, ref, demand, options))
@@ -55,7 +57,7 @@ export function packageMethods(
       ({ versions = [] }: Sent<'GetPackageResponse'>) =>
         versions.reduce(
           (bytes, { npmManifest = '', files = [] }) =>
-            bytes + VERSION_BYTES + npmManifest.length + files.length * FILE_BYTES,
+            bytes + VERSION_BYTES + indexBytesOf({ npmManifest, files }) + files.length * FILE_BYTES,
           VERSION_BYTES,
         ),
       downloads,

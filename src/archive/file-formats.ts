@@ -45,7 +45,7 @@ export async function inspectFile(id: PackageId, name: string, file: StoredFile)
   if (format.identifiedBy === 'manifest') return INSPECTORS[format.id as WithManifest](name, file, id)
   const expected = contentFileName(id)
   if (name === expected)
-    return { metadata: contentMetadata(id), readme: undefined, identity: CONTENT_IDENTITY, pypi: undefined }
+    return { metadata: contentMetadata(id), readme: undefined, identity: CONTENT_IDENTITY }
   throw new MarketplaceError({
     reason: 'MANIFEST_MISMATCH',
     field: 'file.name',

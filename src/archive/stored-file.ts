@@ -24,10 +24,12 @@ export async function fileOfHandle(handle: FileHandle): Promise<StoredFile> {
 }
 
 /** What a file of a version says about itself. */
-export interface InspectedFile extends Pick<AddedFile, 'identity' | 'pypi'> {
+export interface InspectedFile<IndexMetadata = unknown> extends Pick<AddedFile, 'identity'> {
   /** That of the version, if this file is its first. */
   readonly metadata: PackageMetadata
   readonly readme: Uint8Array | undefined
+  /** What the index of its format says about the file. It is plain JSON data, which only that format reads. */
+  readonly indexMetadata?: IndexMetadata
   /** Whether its license is that of another package. Whoever publishes it looks that up, and states it. */
   readonly inheritsLicense?: boolean
 }

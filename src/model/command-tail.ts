@@ -192,6 +192,14 @@ const TAIL_FIELDS: readonly TailField[] = [
     write: (out, mismatch: ChecksumMismatch) => encodeVersionId(out, mismatch).hex(mismatch.sha256, 32),
     read: (input) => ({ ...decodeVersionId(input), sha256: input.hex(32) }),
   },
+  {
+    tag: 19,
+    types: ['register'],
+    name: 'fileMetadata' satisfies keyof RegisterCommand,
+    sinceClusterVersion: 6,
+    write: (out, text: string) => out.text(text),
+    read: (input) => input.text(),
+  },
 ]
 
 function fieldsOf(command: Command): readonly TailField[] {

@@ -66,6 +66,8 @@ export interface RegisterCommand extends CallersCommand {
   readonly rulesIndex?: number | undefined
   /** The fields of the version in npm's documents, as JSON (`archive/npm/npm-manifest.ts`). Since cluster version 4. */
   readonly npmManifest?: string | undefined
+  /** The index metadata of `file`, as JSON. Since cluster version 6. */
+  readonly fileMetadata?: string | undefined
   /** Set by an import: a version that its source published later has a higher one. Since cluster version 5. */
   readonly importRank?: number | undefined
   /**

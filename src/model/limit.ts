@@ -189,6 +189,8 @@ export const LIMITS = {
   factsBytesMax: 128 * KIB,
   /** The fields of one version in npm's documents that the state stores. Larger ones are read from the archive. */
   npmManifestBytesMax: 256 * KIB,
+  /** The index metadata of one file that the state stores. Larger metadata is read from the file. */
+  fileMetadataBytesMax: 64 * KIB,
   /**
    * Keys with which nodes signed for npm clients, also those of nodes that are gone. What further nodes admit gets no such signature. Apply
    * uses this limit, so it may change only with a new cluster version.

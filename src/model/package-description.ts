@@ -44,6 +44,8 @@ export function ownerNamesOf({ owners, roleOwners = [] }: PackageOwners): string
 export interface DescribedFile extends ReleaseFile {
   /** The account of its first signer, or else the id of that key. */
   readonly publisher?: string | undefined
+  /** JSON that only its format reads. Absent unless it was asked for and is stored: then the format reads the file. */
+  readonly indexMetadata?: string | undefined
 }
 
 /** A version, with what package managers need to know of its manifests. */
@@ -66,6 +68,8 @@ export interface DescribedVersion {
 export interface PackageDemand extends ReadDemand {
   /** Whether versions come with their `npmManifest`. */
   readonly npmManifests?: boolean | undefined
+  /** Whether files come with their `indexMetadata`. */
+  readonly indexMetadata?: boolean | undefined
   /** Only these versions are wanted. A registry may send all. */
   readonly versions?: readonly string[] | undefined
 }
@@ -104,4 +108,16 @@ export interface TakenDownCrate {
 export interface PackageDescription extends PackageHead {
   /** In ascending order, without unpublished ones. */
   readonly versions: readonly DescribedVersion[]
+}
+
+/** Returns the size of the texts that a version has only on demand. */
+export function indexBytesOf({
+  npmManifest = '',
+  files = [],
+}: {
+  readonly npmManifest?: string | undefined
+  readonly files?: readonly Pick<DescribedFile, 'indexMetadata'>[] | undefined
+}): number {
+  const texts = [npmManifest, ...files.map(({ indexMetadata = '' }) => indexMetadata)]
+  return texts.reduce((sum, text) => sum + Buffer.byteLength(text), 0)
 }

@@ -1,8 +1,13 @@
 import type { Decoder, Encoder } from './codec.js'
 import type { Digest } from './content-hash.js'
+import { LIMITS } from './limit.js'
 import type { Signature } from './metadata.js'
 import { decodeSignatures, encodeSignatures } from './metadata-codec.js'
+import { prefixOf } from './name-prefix.js'
 import type { PackageId } from './package-id.js'
+
+/** The first cluster version that stores index metadata for the files of every format. */
+const FILE_METADATA_CLUSTER_VERSION = 6
 
 /** What the signers of a file sign, together with its package and version (`fileForm`). */
 export interface FileHead {
@@ -35,7 +40,8 @@ export interface AddedFile extends FileHead {
   readonly identity: string
   /** By the same keys as the signatures of the command, in the same order. */
   readonly signatures: readonly Signature[]
-  readonly pypi: PypiFileMetadata | undefined
+  /** The index metadata of a Python file, in the form that releases store and return. Other formats have `DescribedFile.indexMetadata`. */
+  readonly pypi?: PypiFileMetadata | undefined
 }
 
 /** One of the files of a version. It never changes, but the version can gain others. */
@@ -50,6 +56,26 @@ export interface NamedFile {
   readonly id: PackageId
   readonly name: string
   readonly sha256: Digest
+}
+
+/** A file and its index metadata, as fields of the command that adds it. */
+export interface FileFields {
+  readonly file: AddedFile
+  readonly fileMetadata?: string | undefined
+}
+
+/** Puts index metadata where it is stored. It is left out if it is too large, or if the cluster cannot store it yet. */
+export function withIndexMetadata(
+  id: PackageId,
+  file: AddedFile,
+  indexMetadata: unknown,
+  clusterVersion: number,
+): FileFields {
+  if (prefixOf(id.name) === 'pypi:') return { file: { ...file, pypi: indexMetadata as PypiFileMetadata } }
+  if (indexMetadata === undefined || clusterVersion < FILE_METADATA_CLUSTER_VERSION) return { file }
+  const fileMetadata = JSON.stringify(indexMetadata)
+  const sizeBytes = new TextEncoder().encode(fileMetadata).length
+  return sizeBytes > LIMITS.fileMetadataBytesMax ? { file } : { file, fileMetadata }
 }
 
 export function totalBytes(files: readonly { readonly sizeBytes: number }[]): number {

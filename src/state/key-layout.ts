@@ -80,6 +80,7 @@ export const TABLE = {
   superseded: 0x44,
   downloadHistory: 0x45,
   imagePulls: 0x46,
+  fileMetadata: 0x47,
 } as const
 
 export type Table = (typeof TABLE)[keyof typeof TABLE]
@@ -186,6 +187,9 @@ export const keys = {
   npmSignature: (ref: PackageRef, version: Version) => versionKey(TABLE.npmSignature, ref, version),
   npmManifest: (ref: PackageRef, version: Version) => versionKey(TABLE.npmManifest, ref, version),
   files: (ref: PackageRef, version: Version) => versionKey(TABLE.files, ref, version),
+  /** The index metadata of one file of a version. */
+  fileMetadata: (ref: PackageRef, version: Version, identity: string) =>
+    refKey(TABLE.fileMetadata, ref).text(versionsOf(ref).identity(version)).text(identity).finish(),
   /** The version that gained a file, by log index. */
   recentFile: (index: number) => builder.of(TABLE.recentFile).number(index).finish(),
   /** When a version was first published, if that was in another registry. */

@@ -61,6 +61,8 @@ import { visiblePairs } from './visible-keys.js'
 export type { BlobUsage, ReferencedBlob } from './blob/blob-references.js'
 export type { PackageDocument } from './package/package-document.js'
 
+import { readFileMetadata } from './package/files.js'
+
 /** A page of a listing. */
 export interface ListOptions {
   /** The last package of the previous page; the listing continues after it. */
@@ -214,6 +216,10 @@ export class StateView implements AsyncDisposable {
   /** Returns what apply would say to a new content of a path. */
   replacingRefusal(id: PackageId): RefusedResult | undefined {
     return checkReplacing(this.#reader, id)
+  }
+
+  fileMetadata(id: PackageId, identity: string): string | undefined {
+    return readFileMetadata(this.#reader, id, identity)
   }
 
   npmManifest(id: PackageId): string | undefined {

@@ -23,6 +23,7 @@ export function visiblePairs(visibility: Visibility): PairFilter {
       case TABLE.npmSignature:
       case TABLE.npmManifest:
       case TABLE.files:
+      case TABLE.fileMetadata:
       case TABLE.origin:
       case TABLE.importRank:
       case TABLE.downloads:

@@ -34,7 +34,7 @@ export function signedFileToMessage({ signatures, content, ...head }: SignedFile
 
 /** @throws INVALID_ARGUMENT */
 export function releaseFileFromMessage(message: Received<'ReleaseFile'>): DescribedFile {
-  const { identity, addedIndex, addedAtMs, pypi, publisher } = message
+  const { identity, addedIndex, addedAtMs, pypi, publisher, indexMetadata } = message
   const member = pypi?.coreMetadata
   return {
     ...headFromMessage(message),
@@ -42,6 +42,7 @@ export function releaseFileFromMessage(message: Received<'ReleaseFile'>): Descri
     addedIndex,
     addedAtMs,
     publisher: textOrAbsent(publisher),
+    ...(indexMetadata && { indexMetadata }),
     pypi: pypi
       ? {
           requiresPython: textOrAbsent(pypi.requiresPython),
@@ -57,11 +58,13 @@ export function releaseFileToMessage({
   signatures,
   pypi,
   publisher = '',
+  indexMetadata = '',
   ...rest
 }: DescribedFile): Sent<'ReleaseFile'> {
   return {
     ...rest,
     publisher,
+    indexMetadata,
     signatures: signatures.map(signatureToMessage),
     pypi: pypi
       ? { requiresPython: pypi.requiresPython ?? '', coreMetadata: pypi.coreMetadata ?? null }

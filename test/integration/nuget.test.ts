@@ -11,7 +11,9 @@ import { NUPKG_LIMITS } from '../../src/formats/nuget/archive/nupkg.js'
 import type { Leaf } from '../../src/formats/nuget/gateway/feed-documents.js'
 import { SEARCH_LIMITS } from '../../src/formats/nuget/gateway/search.js'
 import { PAGES_MAX } from '../../src/formats/nuget/upstream/registration.js'
+import { ManifestCache } from '../../src/gateway/files/only-file.js'
 import { LIMITS } from '../../src/model/limit.js'
+import { parsePackageRef } from '../../src/model/package-id.js'
 import { DOCUMENT_LIMITS } from '../../src/upstream/upstream-documents.js'
 import { AdminSite } from './admin-site.js'
 import { zipOf } from './wheel-fixture.js'
@@ -62,6 +64,22 @@ describe('hosted', () => {
     expect(await get('content/acme.spelled/1.2.0-beta.1/acme.spelled.nuspec')).toBe(
       `200 ${nuspecOf('Acme.Spelled', '1.02.0.0-Beta.1+abc')}`,
     )
+  })
+
+  test('a registration opens only the packages whose index metadata is too large, and says the same of both', async () => {
+    await push(nupkgOf('Acme.Indexed', '1.0'))
+    const limit = vi.spyOn(LIMITS, 'fileMetadataBytesMax', 'get').mockReturnValue(10)
+    await push(nupkgOf('Acme.Indexed', '2.0'))
+    limit.mockRestore()
+    const opened = vi.spyOn(ManifestCache.prototype, 'find')
+    const entries = await entriesOf('acme.indexed')
+    expect(opened.mock.calls.map(([, file]) => file)).toMatchObject([{ version: '2.0.0' }])
+    const [stored, read] = entries.map((each: object) =>
+      JSON.stringify({ ...each, published: '', packageHash: '' }),
+    )
+    expect(stored).toBe(read.replaceAll('2.0.0', '1.0.0'))
+    const { versions } = await site.client.getPackage(parsePackageRef('nuget:acme.indexed'))
+    expect(versions[0]?.files?.[0]).not.toHaveProperty('indexMetadata')
   })
 
   test('a delete unlists: search passes over the version, and a restore still gets it', async () => {

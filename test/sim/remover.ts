@@ -354,7 +354,6 @@ function withFile(
       ...head,
       identity: head.name,
       signatures: signed(fileForm(command.metadata.id, head)),
-      pypi: undefined,
     },
   }
 }

@@ -21,7 +21,7 @@ let request = 0
 function upload(id: string, by: string, name = 'first'): Command {
   const command = register(id, { content: undefined, request: ++request, verifiedKeys: [realKey(by)] })
   const head = { name, identity: name, sha256: sha256(id + name) as Digest, sizeBytes: 10 }
-  return { ...command, file: { ...head, signatures: command.signatures, pypi: undefined } }
+  return { ...command, file: { ...head, signatures: command.signatures } }
 }
 
 async function registry(...roles: (readonly [name: string, scope: string])[]) {

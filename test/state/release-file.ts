@@ -49,3 +49,24 @@ export function fileCommands(signedAtMs = NOON_MS, rulesIndex?: number): Readonl
     takedown: access({ action: 'takedown', target, reason: 'leak' }, 'anna', { request: 260, signedAtMs }),
   }
 }
+
+/** Files with index metadata, from cluster version 6. Golden files hold their bytes. */
+export function fileMetadataCommands(
+  signedAtMs = NOON_MS,
+  rulesIndex?: number,
+): Readonly<Record<string, Command>> {
+  const add = (version: string, fileMetadata: string): Command => {
+    const { file, ...command } = addFile(
+      `nuget:demo@${version}`,
+      `Demo.${version}.nupkg`,
+      rulesIndex === undefined ? {} : { rulesIndex },
+    )
+    return { ...command, file: file && { ...file, identity: 'nupkg', pypi: undefined }, fileMetadata }
+  }
+  const target = parsePackageId('nuget:demo@2.0.0')
+  return {
+    'indexed-file': add('1.0.0', '{"tags":["é"]}'),
+    'leaking-file': add('2.0.0', '{"tags":["secret"]}'),
+    takedown: access({ action: 'takedown', target, reason: 'leak' }, 'anna', { request: 961, signedAtMs }),
+  }
+}

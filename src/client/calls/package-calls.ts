@@ -32,6 +32,7 @@ async function readPackage(
   const request = {
     ref: packageRefToMessage(ref),
     npmManifests: demand.npmManifests ?? false,
+    indexMetadata: demand.indexMetadata ?? false,
     versions: [...(demand.versions ?? [])],
     ...readDemandToMessage(demand),
   }

@@ -1,6 +1,7 @@
 import { LRUCache } from 'lru-cache'
 import type { PackageAnswer } from '../../interface/registry.js'
 import { versionsOf } from '../../model/name-prefix.js'
+import { indexBytesOf } from '../../model/package-description.js'
 import type { WatchedChange } from '../../model/watched-change.js'
 
 /** A package with fewer versions is read whole after each change. */
@@ -92,6 +93,6 @@ function numberOf({ version }: PackageAnswer['versions'][number]) {
 function sizeOf({ answer }: Known): number {
   let bytes = ENTRY_BYTES
   for (const { npmManifest = '', files = [] } of answer?.versions ?? [])
-    bytes += npmManifest.length + (1 + files.length) * ENTRY_BYTES
+    bytes += indexBytesOf({ npmManifest, files }) + (1 + files.length) * ENTRY_BYTES
   return bytes
 }

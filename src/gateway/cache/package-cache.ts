@@ -49,7 +49,7 @@ export class PackageCache {
   /** By {@link #place}. */
   readonly #entries: LRUCache<string, Entry>
   /** What documents are made from, without and with the manifests of npm. */
-  readonly #known = { plain: new KnownVersions(), npm: new KnownVersions() }
+  readonly #known = { plain: new KnownVersions(), whole: new KnownVersions() }
 
   constructor(
     private readonly feed: ChangeFeed,
@@ -92,7 +92,7 @@ export class PackageCache {
 
   /**
    * Returns something about a package.
-   * @param kind names what `build` makes. Kinds that begin with `npm ` get the whole manifests.
+   * @param kind names what `build` makes. Kinds that begin with `npm ` or `index ` get whole manifests and index metadata.
    * @param elsewhere finds it where it costs less
    * @throws PackageAbsent
    */
@@ -104,8 +104,14 @@ export class PackageCache {
     elsewhere: () => Promise<T | undefined> = async () => undefined,
   ): Promise<Found<T>> {
     const { isStale: stale, index: minIndex, historyId } = this.feed
-    const npmManifests = kind.startsWith('npm ')
-    const demand = { consistency: 'stale', minIndex, historyId, npmManifests } as const
+    const isWhole = kind.startsWith('npm ') || kind.startsWith('index ')
+    const demand = {
+      consistency: 'stale',
+      minIndex,
+      historyId,
+      npmManifests: isWhole,
+      indexMetadata: isWhole,
+    } as const
     const ask = (versions?: readonly string[]) =>
       caller.client.registry.getPackage(ref, { ...demand, versions }).catch(asAbsence)
     const make = () => ask().then(unlessUnhidden).then(build)
@@ -119,7 +125,7 @@ export class PackageCache {
       // The node may know of a change to access that the feed does not, and its clock may end a role earlier.
       // Changes that came while the shared cache was asked are not in what `ask` demands.
       const isKept = !isRestricted && this.feed.index === minIndex && this.feed.historyId === historyId
-      const asking = isKept ? this.#known[npmManifests ? 'npm' : 'plain'].read(key, minIndex, ask) : ask()
+      const asking = isKept ? this.#known[isWhole ? 'whole' : 'plain'].read(key, minIndex, ask) : ask()
       const found = await asking.catch((error: unknown) => {
         throw isRestricted && error instanceof PackageAbsent ? notForAll() : error
       })

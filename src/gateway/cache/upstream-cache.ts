@@ -198,7 +198,12 @@ async function hostedPackage(
   minIndex: number,
 ): Promise<PackageAnswer> {
   const ref = parsePackageRef(FORMATS[protocol as PackageManager].qualifiedName(name))
-  const found = await client.registry.getPackage(ref, { consistency: 'stale', minIndex, npmManifests: true })
+  const found = await client.registry.getPackage(ref, {
+    consistency: 'stale',
+    minIndex,
+    npmManifests: true,
+    indexMetadata: true,
+  })
   if (found.isMerged) return found
   throw notFound(`${name} no longer has versions of an upstream`, 'try again')
 }

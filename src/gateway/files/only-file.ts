@@ -26,6 +26,8 @@ export interface OnlyFile
     Pick<PackageVersion, 'yanked' | 'deprecated' | 'publishedAtMs'> {
   readonly name: string
   readonly version: Version
+  /** As in `DescribedFile`. */
+  readonly indexMetadata?: string | undefined
 }
 
 interface OnlyFiles extends Cached {
@@ -41,7 +43,10 @@ export function onlyFilesOf({ ref, versions, restricted }: PackageAnswer): OnlyF
       const facts = { version: id.version, counted: id, yanked, deprecated, publishedAtMs, restricted }
       return files
         .slice(0, 1)
-        .map(({ name, sha256, sizeBytes }) => ({ ...facts, name, sha256, sizeBytes }) as OnlyFile)
+        .map(
+          ({ name, sha256, sizeBytes, indexMetadata }) =>
+            ({ ...facts, name, sha256, sizeBytes, indexMetadata }) as OnlyFile,
+        )
     },
   )
   return files.sort((one, other) => versionsOf(ref).compare(one.version, other.version))

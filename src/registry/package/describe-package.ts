@@ -3,6 +3,7 @@ import { CARGO } from '../../formats/cargo/model/cargo-format.js'
 import { NO_INDEX_METADATA } from '../../model/index-metadata.js'
 import { versionsOf } from '../../model/name-prefix.js'
 import type { DescribedVersion, PackageDemand, PackageHead } from '../../model/package-description.js'
+import { indexBytesOf } from '../../model/package-description.js'
 import type { PackageRef } from '../../model/package-id.js'
 import type { Version } from '../../model/version.js'
 import { changedAtMsOf, changedIndexOf, type PackageRecord } from '../../state/package/packages.js'
@@ -65,7 +66,7 @@ export async function* describePackage(
     const ids = shown.slice(from, from + READS_MAX).map(({ version }) => ({ ...record.ref, version }))
     for (const next of await Promise.all(ids.map((id) => describeVersion(view, id, demand, readArchive)))) {
       if (next === undefined) continue
-      const bytes = Buffer.byteLength(next.npmManifest ?? '') + (next.files?.length ?? 0) * FILE_BYTES
+      const bytes = indexBytesOf(next) + (next.files?.length ?? 0) * FILE_BYTES
       // Archives take long to read, and a client gives up on a silent node.
       const isDue = hasReadArchives || manifestBytes + bytes > PART_MANIFEST_BYTES_MAX
       if (versions.length === PART_VERSIONS || (versions.length > 0 && isDue)) {
@@ -123,13 +124,18 @@ function movedOf(
 async function describeVersion(
   view: StateView,
   id: Parameters<StateView['version']>[0],
-  { npmManifests = false }: PackageDemand,
+  { npmManifests = false, indexMetadata = false }: PackageDemand,
   readArchive: ReadArchive,
 ): Promise<DescribedVersion | undefined> {
   const version = view.version(id)
   if (version === undefined) return undefined
   const files = describeFiles(view, id)
-  if (files !== undefined) return { version: view.dated(version), facts: NO_INDEX_METADATA, files }
+  if (files !== undefined) {
+    const plain = { version: view.dated(version), facts: NO_INDEX_METADATA, files }
+    if (!indexMetadata) return plain
+    const indexed = files.map((file) => ({ ...file, indexMetadata: view.fileMetadata(id, file.identity) }))
+    return indexBytesOf({ files: indexed }) > PART_MANIFEST_BYTES_MAX ? plain : { ...plain, files: indexed }
+  }
   const derive = async () => version.content && readArchive(version.content)
   const facts = view.facts(id) ?? (await derive())?.facts ?? NO_INDEX_METADATA
   const described = { version: view.dated(version), facts, npmSignature: facts.npm && view.npmSignature(id) }

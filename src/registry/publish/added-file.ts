@@ -6,7 +6,7 @@ import { MarketplaceError } from '../../model/error.js'
 import type { PackageMetadata } from '../../model/metadata.js'
 import { versionsOf } from '../../model/name-prefix.js'
 import { formatPackageId } from '../../model/package-id.js'
-import type { AddedFile } from '../../model/release-file.js'
+import { type FileFields, withIndexMetadata } from '../../model/release-file.js'
 import type { SignedFile, SignedVersion } from '../../model/signed-write.js'
 import { once } from '../../runtime/streams.js'
 import { isLost } from '../blob/stored-copy.js'
@@ -27,7 +27,7 @@ export async function storeFile(
   { content, ...signed }: SignedFile,
   signers: readonly VerifiedKey[],
   options: CallOptions,
-): Promise<{ readonly file: AddedFile; readonly blobs: readonly ReplicatedBlob[] }> {
+): Promise<{ readonly fields: FileFields; readonly blobs: readonly ReplicatedBlob[] }> {
   const { name, sha256: digest, sizeBytes } = signed
   if (content !== undefined) checkContent(signed, content.length, hash('sha256', content, 'hex'))
   const uploaded = content === undefined ? await ensureBlob(context, digest, options, 'file') : undefined
@@ -44,7 +44,7 @@ export async function storeFile(
           },
         }
   const sender = senderOf(options)
-  const { identity, pypi, ...inside } = await context.content.run(
+  const { identity, indexMetadata, ...inside } = await context.content.run(
     sender,
     FILE_READERS.inspectFile,
     metadata.id,
@@ -65,7 +65,9 @@ export async function storeFile(
       ? storeReadme(context, metadata, readme, options)
       : undefined,
   ])
-  return { file: { ...signed, identity, pypi }, blobs: blobs.filter((blob) => blob !== undefined) }
+  const { clusterVersion } = context.state.applied
+  const fields = withIndexMetadata(metadata.id, { ...signed, identity }, indexMetadata, clusterVersion)
+  return { fields, blobs: blobs.filter((blob) => blob !== undefined) }
 }
 
 /** Only the first file brings the readme, unless the stored one is lost. */

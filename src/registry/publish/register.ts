@@ -6,7 +6,7 @@ import { encodeIndexMetadata } from '../../model/index-metadata.js'
 import { LIMITS } from '../../model/limit.js'
 import type { NpmSignature } from '../../model/npm-signature.js'
 import type { PackageId, PackageRef } from '../../model/package-id.js'
-import type { AddedFile } from '../../model/release-file.js'
+import type { FileFields } from '../../model/release-file.js'
 import { newRequestId } from '../../model/request-id.js'
 import type { SignedVersion } from '../../model/signed-write.js'
 import { once } from '../../runtime/streams.js'
@@ -67,8 +67,8 @@ export async function registerAdmitted(
 ): Promise<Registered> {
   const { metadata, contentHash } = version
   if (version.file !== undefined) {
-    const { file, blobs } = await storeFile(context, version, version.file, verdict.verifiedKeys, options)
-    return proposeVersion(context, version, verdict, undefined, blobs, options, file)
+    const { fields, blobs } = await storeFile(context, version, version.file, verdict.verifiedKeys, options)
+    return proposeVersion(context, version, verdict, undefined, blobs, options, fields)
   }
   const readme = await storeReadme(context, metadata, version.readme, options)
   if (contentHash === undefined)
@@ -93,7 +93,7 @@ export async function proposeVersion(
   inspected: InspectedPackage | undefined,
   blobs: readonly ReplicatedBlob[],
   options: CallOptions,
-  file?: AddedFile,
+  { file, fileMetadata }: Partial<FileFields> = {},
 ): Promise<Registered> {
   const request = {
     type: 'register',
@@ -105,6 +105,7 @@ export async function proposeVersion(
     content: inspected?.digests,
     tagging: version.tagging,
     file,
+    fileMetadata,
     importRank: storedImportRank(context, version),
     facts: inspected && storedIndexMetadata(context, inspected),
     npmManifest: inspected && storedNpmManifest(context, inspected),

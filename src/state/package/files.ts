@@ -7,6 +7,7 @@ import {
   type AddedFile,
   decodeAddedFile,
   encodeAddedFile,
+  type FileFields,
   type FileHead,
   type ReleaseFile,
 } from '../../model/release-file.js'
@@ -14,7 +15,7 @@ import type { ApplyContext } from '../apply-context.js'
 import { addBlobReference } from '../blob/blob-references.js'
 import { type RefusedResult, refused } from '../command-result.js'
 import { keys } from '../key-layout.js'
-import { bodyEncoder, readBody, type StateReader } from '../stored-value.js'
+import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
 import { recordAddedFile } from '../transparency/record-event.js'
 import { readShownVersion, readVersion } from './versions.js'
 
@@ -65,16 +66,34 @@ export function storeFile(
   context: ApplyContext,
   id: PackageId,
   before: readonly ReleaseFile[],
-  { file, verifiedKeys }: Pick<RegisterCommand, 'verifiedKeys'> & { readonly file: AddedFile },
+  { file, fileMetadata, verifiedKeys }: Pick<RegisterCommand, 'verifiedKeys'> & FileFields,
 ): void {
   const { writer, index, counters } = context
   const out = bodyEncoder()
   const files = [...before, { ...file, addedIndex: index, addedAtMs: counters.logTimeMs }]
   out.list(files, (each) => encodeAddedFile(out, each).uint(each.addedIndex).uint(each.addedAtMs))
   writer.put(keys.files(id, id.version), out.view())
+  writeFileMetadata(writer, id, file.identity, fileMetadata)
   const recent = bodyEncoder()
   encodePackageId(recent, id)
   writer.put(keys.recentFile(index), recent.view())
   addBlobReference(writer, file.sha256, file.sizeBytes)
   recordAddedFile(context, id, file, verifiedKeys)
+}
+
+/** The index metadata of a file, as JSON. Undefined if its publish had none. */
+export function readFileMetadata(reader: StateReader, id: PackageId, identity: string): string | undefined {
+  return readBody(reader, keys.fileMetadata(id, id.version, identity), (input) => input.text())
+}
+
+/** @param json undefined removes what is stored */
+export function writeFileMetadata(
+  writer: StateWriter,
+  id: PackageId,
+  identity: string,
+  json: string | undefined,
+): void {
+  const key = keys.fileMetadata(id, id.version, identity)
+  if (json !== undefined) writer.put(key, bodyEncoder().text(json).view())
+  else if (writer.get(key) !== undefined) writer.delete(key)
 }

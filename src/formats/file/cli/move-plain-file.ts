@@ -45,7 +45,6 @@ export async function movePlainFile(
   const inspect = async () => ({
     metadata: contentMetadata({ ...ref, version: nextContent(undefined) }),
     identity: CONTENT_IDENTITY,
-    pypi: undefined,
     readme: undefined,
   })
   return withFetchedFile(server, file, inspect, async ({ content }) => {

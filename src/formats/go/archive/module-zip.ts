@@ -67,7 +67,7 @@ export async function inspectModule(name: string, file: StoredFile, id: PackageI
     dependencies: manifest === undefined ? [] : dependenciesOf(manifest),
     ...(license && { license }),
   }
-  return { metadata, readme, identity: 'zip', pypi: undefined }
+  return { metadata, readme, identity: 'zip' }
 }
 
 /** @throws INVALID_NAME, INVALID_VERSION */

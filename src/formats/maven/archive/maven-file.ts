@@ -40,7 +40,7 @@ export async function inspectMavenFile(
     capabilities: [],
     dependencies: [],
   }
-  const inspected = { metadata: bare, readme: undefined, identity: name, pypi: undefined, pom: undefined }
+  const inspected = { metadata: bare, readme: undefined, identity: name, pom: undefined }
   if (!MAVEN.isManifest?.(name, id.version)) return inspected
   const pom = await readPom(name, file)
   checkCoordinates(name, pom, id)

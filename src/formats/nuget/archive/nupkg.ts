@@ -10,7 +10,7 @@ import { UNRESOLVABLE } from '../../../model/metadata-rules.js'
 import { type PackageName, parsePackageRef } from '../../../model/package-id.js'
 import { quietly } from '../../../model/quietly.js'
 import { quoted } from '../../../model/quoted.js'
-import { requirementsOf } from '../model/catalog-entry.js'
+import { indexMetadataOf, requirementsOf } from '../model/catalog-entry.js'
 import { isPackageId, NUGET, NUPKG } from '../model/nuget-format.js'
 import { type Nuspec, readNuspec } from './nuspec.js'
 
@@ -65,7 +65,7 @@ export function readNupkg(file: StoredFile): Promise<InspectedNupkg> {
       metadata: { ...metadataOf({ ...nuspec, license }), ...signed },
       readme,
       identity: 'nupkg',
-      pypi: undefined,
+      indexMetadata: indexMetadataOf(nuspec),
     }
   })
 }

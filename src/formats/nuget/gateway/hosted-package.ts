@@ -14,9 +14,8 @@ import type { PackageRef } from '../../../model/package-id.js'
 import type { Version } from '../../../model/version.js'
 import { Semaphore } from '../../../runtime/semaphore.js'
 import { NUGET } from '../model/nuget-format.js'
-import type { ListedEntry } from './feed-documents.js'
 import type { FeedPackage } from './feed-package.js'
-import { NUGET_INDEX_READERS } from './nuget-index.js'
+import { type HostedEntry, NUGET_INDEX_READERS } from './nuget-index.js'
 
 /** Packages whose manifests are read at the same time. */
 const READS_MAX = 8
@@ -48,25 +47,20 @@ export class HostedPackage implements FeedPackage {
   }
 
   registration(base: string): Promise<Found<Document>> {
-    return this.parts.packages.findDocument(
-      `nuget registration ${base}`,
-      this.ref,
-      this.caller,
-      async (found) => {
-        const entries = await this.entriesOf(found)
-        return this.parts.readContent(
-          this.caller,
-          NUGET_INDEX_READERS.renderRegistration,
-          base,
-          NUGET.nativeName(this.ref),
-          entries,
-        )
-      },
-    )
+    return this.parts.packages.findDocument(`index nuget ${base}`, this.ref, this.caller, async (found) => {
+      const entries = await this.entriesOf(found)
+      return this.parts.readContent(
+        this.caller,
+        NUGET_INDEX_READERS.renderRegistration,
+        base,
+        NUGET.nativeName(this.ref),
+        entries,
+      )
+    })
   }
 
-  /** Only the manifests say which dependency is for which framework. */
-  entriesOf(found: PackageAnswer): Promise<ListedEntry[]> {
+  /** Opens only the packages whose index metadata is not stored. */
+  entriesOf(found: PackageAnswer): Promise<HostedEntry[]> {
     const files = onlyFilesOf(found)
     const id = spelledId(this.ref, files)
     const reads = new Semaphore(READS_MAX)
@@ -78,10 +72,12 @@ export class HostedPackage implements FeedPackage {
     return findOnlyFile(this.parts, this.caller, this.ref, version)
   }
 
-  async #entryOf(id: string, file: OnlyFile): Promise<ListedEntry> {
-    const { version, yanked, deprecated, publishedAtMs, sha256 } = file
+  async #entryOf(id: string, file: OnlyFile): Promise<HostedEntry> {
+    const { version, yanked, deprecated, publishedAtMs, sha256, indexMetadata } = file
+    const entry = { id, version, listed: !yanked, deprecated, publishedAtMs, sha256 }
+    if (indexMetadata !== undefined) return { ...entry, indexMetadata }
     const bytes = await this.nuspecs.find(this.caller, { ...file, stale: true }, FILE_READERS.nuspecIn)
     const nuspec = await this.parts.readContent(this.caller, NUGET_INDEX_READERS.readNuspec, bytes)
-    return { ...nuspec, id, version, listed: !yanked, deprecated, publishedAtMs, sha256 }
+    return { ...nuspec, ...entry }
   }
 }

@@ -4,7 +4,7 @@ import { indexEntries, parsedDocument } from '../../../gateway/index-entries.js'
 import type { Version } from '../../../model/version.js'
 import { countExpanded, defineDocumentReaders, unpackedText } from '../../../runtime/content/expansion.js'
 import { readNuspec } from '../archive/nuspec.js'
-import type { CatalogEntry } from '../model/catalog-entry.js'
+import type { CatalogEntry, NugetIndexMetadata } from '../model/catalog-entry.js'
 import { cachedName } from '../model/nuget-format.js'
 import { NUGET_VERSIONS } from '../model/nuget-versions.js'
 import type { Leaf, ListedEntry } from './feed-documents.js'
@@ -22,6 +22,17 @@ export const NUGET_INDEX_READERS = defineDocumentReaders({
 /** A document, and how many versions it lists. */
 export interface NugetIndex extends Document {
   readonly versionCount: number
+}
+
+/** A version of this registry, with what was read from its package or with its stored index metadata. */
+export type HostedEntry =
+  | ListedEntry
+  | (Omit<ListedEntry, keyof NugetIndexMetadata> & { readonly indexMetadata: string })
+
+function parseEntry(entry: HostedEntry): ListedEntry {
+  if (!('indexMetadata' in entry)) return entry
+  const stored: NugetIndexMetadata = JSON.parse(entry.indexMetadata)
+  return { ...stored, ...entry }
 }
 
 /** Lists the versions that no rule holds back. One that the upstream has withdrawn is unlisted. */
@@ -44,10 +55,10 @@ function renderNugetVersions(hosted: readonly Version[], upstream?: UpstreamList
 function renderRegistration(
   base: string,
   id: string,
-  hosted: readonly ListedEntry[],
+  hosted: readonly HostedEntry[],
   upstream?: UpstreamListingParts,
 ): NugetIndex {
-  const entries = [...upstreamEntriesOf(upstream), ...hosted]
+  const entries = [...upstreamEntriesOf(upstream), ...hosted.map(parseEntry)]
   entries.sort((one, other) => NUGET_VERSIONS.compare(one.version, other.version))
   return { ...registrationDocument(base, id, entries), versionCount: entries.length }
 }

@@ -35,3 +35,11 @@ export function requirementsOf({ dependencyGroups }: Description): [id: string, 
   const all = dependencyGroups.flatMap(({ dependencies }) => dependencies)
   return [...new Map(all.map(({ id, range = '*' }) => [id.toLowerCase(), range]))]
 }
+
+/** What is stored of a hosted package for its registration. Stored JSON has these names, so they never change. */
+export type NugetIndexMetadata = Omit<Description, 'id' | 'version'>
+
+export function indexMetadataOf(nuspec: Description): NugetIndexMetadata {
+  const { description, authors, license, homepage, tags, dependencyGroups } = nuspec
+  return { description, authors, license, homepage, tags, dependencyGroups }
+}

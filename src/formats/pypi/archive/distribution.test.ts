@@ -116,9 +116,12 @@ describe('metadata', () => {
     })
     expect(sdist).toMatchObject({
       metadata: wheel.metadata,
-      pypi: { requiresPython: '>=3.9', coreMetadata: undefined },
+      indexMetadata: { requiresPython: '>=3.9', coreMetadata: undefined },
     })
-    const [file, member] = [fileInMemory(wheelOf(options).bytes), wheel.pypi?.coreMetadata as ZipMember]
+    const [file, member] = [
+      fileInMemory(wheelOf(options).bytes),
+      wheel.indexMetadata?.coreMetadata as ZipMember,
+    ]
     expect(Buffer.from(await readZipMember(file, member)).toString()).toMatch(/^Metadata-Version.*# Demo$/s)
     const other = fileInMemory(wheelOf({ ...options, license: 'ISC' }).bytes)
     await expect(readZipMember(other, member)).rejects.toMatchObject({ reason: 'HASH_MISMATCH' })
@@ -366,11 +369,13 @@ describe('archives', () => {
   test('a wheel of 5 GiB with 12,000 files takes few reads, which skip its large file and are all closed', async () => {
     const small: Entries = Array.from({ length: 12_000 }, (_, at) => [`demo/${at}.py`, 'x'.repeat(99)])
     const [file, seen] = zip64Of(5 * 2 ** 30, [...small, ...info()])
-    const { pypi } = await inspectDistribution(WHEEL, file)
+    const { indexMetadata } = await inspectDistribution(WHEEL, file)
     expect(seen.reads).toBeLessThanOrEqual(5)
     expect(seen.bytes).toBeLessThan(8 * 2 ** 20)
     expect(seen.open).toBe(0)
-    expect(Buffer.from(await readZipMember(file, pypi?.coreMetadata as ZipMember)).toString()).toBe(HEAD)
+    expect(Buffer.from(await readZipMember(file, indexMetadata?.coreMetadata as ZipMember)).toString()).toBe(
+      HEAD,
+    )
   })
 })
 

@@ -4,7 +4,7 @@ import { inflated, readRange } from '../../../archive/zip-file.js'
 import { MarketplaceError } from '../../../model/error.js'
 import { LIMITS } from '../../../model/limit.js'
 import { quoted } from '../../../model/quoted.js'
-import type { ZipMember } from '../../../model/release-file.js'
+import type { PypiFileMetadata, ZipMember } from '../../../model/release-file.js'
 import { PEP_440 } from '../model/pep440.js'
 import { PYPI_PREFIX } from '../model/pypi-format.js'
 import { type Contents, sdistMetadataPath, tarContents, wheelMetadataPath, zipContents } from './contents.js'
@@ -16,7 +16,10 @@ import { invalid, mismatch } from './refusal.js'
  * Reads and checks a wheel or a source archive.
  * @throws ARCHIVE_INVALID, MANIFEST_MISMATCH, LIMIT_EXCEEDED, INVALID_NAME, INVALID_VERSION
  */
-export async function inspectDistribution(name: string, file: StoredFile): Promise<InspectedFile> {
+export async function inspectDistribution(
+  name: string,
+  file: StoredFile,
+): Promise<InspectedFile<PypiFileMetadata>> {
   const kind = parseDistributionName(name)?.kind
   if (kind === undefined)
     throw invalid(
@@ -35,8 +38,8 @@ export async function inspectDistribution(name: string, file: StoredFile): Promi
   )
     throw mismatch(`${name} has the metadata of ${id.name.slice(PYPI_PREFIX.length)} ${id.version}`)
   if (isWheel) checkDistInfo(name, named, contents)
-  const pypi = { requiresPython, coreMetadata: isWheel ? contents.member : undefined }
-  return { metadata, readme, identity: named.identity, pypi }
+  const indexMetadata = { requiresPython, coreMetadata: isWheel ? contents.member : undefined }
+  return { metadata, readme, identity: named.identity, indexMetadata }
 }
 
 function checkDistInfo(

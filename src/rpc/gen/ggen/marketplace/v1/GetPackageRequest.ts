@@ -8,6 +8,7 @@ export interface GetPackageRequest {
   'ref'?: (_ggen_marketplace_v1_PackageRef | null);
   'npmManifests'?: (boolean);
   'versions'?: (string)[];
+  'indexMetadata'?: (boolean);
   'historyId'?: (string);
   'minIndex'?: (number | string | Long);
   'consistency'?: (_ggen_marketplace_v1_Consistency);
@@ -17,6 +18,7 @@ export interface GetPackageRequest__Output {
   'ref': (_ggen_marketplace_v1_PackageRef__Output | null);
   'npmManifests': (boolean);
   'versions': (string)[];
+  'indexMetadata': (boolean);
   'historyId': (string);
   'minIndex': (number);
   'consistency': (_ggen_marketplace_v1_Consistency__Output);

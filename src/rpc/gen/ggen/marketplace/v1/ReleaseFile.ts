@@ -14,6 +14,7 @@ export interface ReleaseFile {
   'addedAtMs'?: (number | string | Long);
   'publisher'?: (string);
   'pypi'?: (_ggen_marketplace_v1_PypiFileMetadata | null);
+  'indexMetadata'?: (string);
 }
 
 export interface ReleaseFile__Output {
@@ -26,4 +27,5 @@ export interface ReleaseFile__Output {
   'addedAtMs': (number);
   'publisher': (string);
   'pypi': (_ggen_marketplace_v1_PypiFileMetadata__Output | null);
+  'indexMetadata': (string);
 }
