@@ -38,7 +38,7 @@ export async function readPackage(
   const identity = wanted ?? latest
   const shown =
     (identity && byIdentity.get(versionsOf(ref).identity(identity))) ??
-    (wanted === undefined ? described.versions.at(-1) : undefined)
+    (wanted === undefined ? described.versions.at(-1) : newestBuildOf(described, wanted))
   if (shown === undefined)
     throw new MarketplaceError({
       reason: 'VERSION_NOT_FOUND',
@@ -55,6 +55,12 @@ export async function readPackage(
     isLatest,
     demand: { ...demand, minIndex: Math.max(changes.index, described.index), historyId: described.historyId },
   }
+}
+
+/** The list of a merged name has one entry for all builds of a snapshot. */
+function newestBuildOf({ ref, versions }: PackageAnswer, snapshot: string) {
+  const { snapshotOf } = versionsOf(ref)
+  return versions.findLast(({ version }) => snapshotOf?.(version.metadata.id.version) === snapshot)
 }
 
 async function indexed(described: PackageAnswer) {

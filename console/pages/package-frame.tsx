@@ -13,14 +13,18 @@ interface Tab {
   readonly name: string
   /** Absent for the first page. */
   readonly part?: PackagePart
-  readonly count?: (data: PackageData) => number
+  readonly count?: (data: PackageData) => number | undefined
 }
 
 const TABS: readonly Tab[] = [
   { name: 'Readme' },
   { name: 'Files', part: 'files' },
   { name: 'Changes', part: 'changes' },
-  { name: 'Versions', part: 'versions', count: ({ versions }) => versions.length },
+  {
+    name: 'Versions',
+    part: 'versions',
+    count: ({ versions, isMerged }) => (isMerged ? undefined : versions.length),
+  },
   { name: 'Dependencies', part: 'dependencies', count: dependencyCount },
   { name: 'Dependents', part: 'dependents' },
   { name: 'Trust', part: 'trust' },
@@ -28,6 +32,10 @@ const TABS: readonly Tab[] = [
 
 function dependencyCount({ shown }: PackageData): number {
   return shown.version.metadata.dependencies.filter(({ kind }) => kind !== 'dev').length
+}
+
+function Count({ of }: { readonly of: number | undefined }) {
+  return of === undefined ? null : <span class="soft number">{formatCount(of)}</span>
 }
 
 /** What all pages of a package have in common: its name, how to install it, and the way to its other pages. */
@@ -69,6 +77,19 @@ export function PackageFrame({
             {[license, kind, language].map((fact) => fact && <span>{fact}</span>)}
           </p>
           {description !== undefined && <p class="lead">{description}</p>}
+          {data.isMerged && (
+            <p class="notice">
+              <strong>Merged name.</strong> Installers get{' '}
+              <Link to={packagePage(ref, 'versions')}>the versions of this registry and of an upstream</Link>.
+              If both have a version, the one here wins.
+            </p>
+          )}
+          {data.isUnhidden && (
+            <p class="notice">
+              <strong>Unhidden name.</strong> Installers get the upstream's package, and none of these
+              versions.
+            </p>
+          )}
           {deprecated !== undefined && (
             <p class="notice">
               <strong>Deprecated.</strong> {deprecated}
@@ -81,7 +102,7 @@ export function PackageFrame({
           )}
           {!isLatest && latest !== undefined && (
             <p>
-              The latest version is <Link to={packagePage(ref)}>{latest}</Link>.
+              The latest version{data.isMerged && ' here'} is <Link to={packagePage(ref)}>{latest}</Link>.
             </p>
           )}
           {part === undefined && (shown.version.content ?? shown.files) !== undefined && !yanked && (
@@ -90,7 +111,7 @@ export function PackageFrame({
           <nav class="parts" aria-label="Package">
             {TABS.map((tab) => (
               <Link to={place(tab.part)} current={part === tab.part}>
-                {tab.name} {tab.count && <span class="soft number">{formatCount(tab.count(data))}</span>}
+                {tab.name} <Count of={tab.count?.(data)} />
               </Link>
             ))}
             {(powersIn(site, ref, data).publishes || part === 'settings') && (

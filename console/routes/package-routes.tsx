@@ -14,6 +14,7 @@ import { PackagesPage, readPackages } from '../pages/packages.js'
 import { readTrust, TrustPage } from '../pages/trust.js'
 import { readVersions, VersionsPage } from '../pages/versions.js'
 import { PACKAGE_PARTS, type PackagePart, plainPackagePath } from '../site.js'
+import { mergedVersionsPage } from '../upstream/merged-versions.js'
 import { upstreamPageOr } from '../upstream/upstream-pages.js'
 import type { PageParts } from './page-parts.js'
 
@@ -56,9 +57,10 @@ export function packageRoutes(
   }
   /** The page of each tab. A part without one has routes of its own. */
   const tabs: { readonly [Part in PackagePart]?: TabPage } = {
-    versions: async (caller, data, { cursor }) => (
-      <VersionsPage data={data} page={await readVersions(caller, data, cursor)} />
-    ),
+    versions: async (caller, data, { cursor }) =>
+      (await mergedVersionsPage(caller, data, cursor)) ?? (
+        <VersionsPage data={data} page={await readVersions(caller, data, cursor)} />
+      ),
     dependencies: async (caller, data) => (
       <DependenciesPage data={data} around={await readDependencies(caller, data)} />
     ),

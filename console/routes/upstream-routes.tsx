@@ -38,7 +38,7 @@ export function upstreamRoutes(app: FastifyInstance, { gateway: { clock }, show 
     show(request, reply, async (caller) => {
       const me = await readAdmin(caller, clock.wallMs())
       const { upstreams } = caller.client
-      const settings = await upstreams.list()
+      const [settings, unhidden] = await Promise.all([upstreams.list(), upstreams.unhidden()])
       const trialOf = ({ name }: { readonly name: string }) =>
         new Promise<UpstreamTrial | undefined>((resolve) => {
           const timer =
@@ -49,7 +49,15 @@ export function upstreamRoutes(app: FastifyInstance, { gateway: { clock }, show 
             .finally(() => timer?.cancel())
         })
       const trials = await Promise.all(settings.upstreams.map(trialOf))
-      return <UpstreamsPage me={me} settings={settings} trials={trials} exception={request.query} />
+      return (
+        <UpstreamsPage
+          me={me}
+          settings={settings}
+          unhidden={unhidden}
+          trials={trials}
+          exception={request.query}
+        />
+      )
     }),
   )
 

@@ -6,8 +6,8 @@ import type {
   UpstreamTrial,
 } from '../../src/client/calls/upstream-calls.js'
 import { UPSTREAM_PRESETS } from '../../src/client/upstream-presets.js'
-import { groupText, ruleText } from '../../src/client/upstream-text.js'
-import { UPSTREAM_PROTOCOLS } from '../../src/model/upstream-package.js'
+import { groupText, ruleText, sidesText } from '../../src/client/upstream-text.js'
+import { type ShownUnhiddenName, UPSTREAM_PROTOCOLS } from '../../src/model/upstream-package.js'
 import { AdminFrame } from '../admin/admin-frame.js'
 import { AskedChange, ChangeForm, Checkbox, Choice, Field, FoldedChange, takenIn } from '../change-form.js'
 import type { Typed } from '../forms/form.js'
@@ -21,11 +21,13 @@ const STATES = { works: 'works', unknown: 'unclear', fails: 'fails' } as const
 export function UpstreamsPage({
   me,
   settings: { upstreams, groups, mappedHosts, reserved, rules },
+  unhidden,
   trials,
   exception,
 }: {
   readonly me: WhoAmI
   readonly settings: ShownUpstreams
+  readonly unhidden: readonly ShownUnhiddenName[]
   /** One for each upstream; undefined if it has not answered yet. */
   readonly trials: readonly (UpstreamTrial | undefined)[]
   readonly exception: Typed
@@ -107,6 +109,17 @@ export function UpstreamsPage({
             Projects can no longer install such a name from an upstream, even if it is cached.
           </p>
         </FoldedChange>
+      </section>
+      <section class="upstream">
+        <h2>Unhidden and merged names</h2>
+        <p>
+          An upstream is asked for them, even if a package here has the name. Reserve a name to undo that.
+        </p>
+        <Table
+          columns={['Name', 'Versions from']}
+          empty="None."
+          rows={unhidden.map((each) => [<code>{each.name}</code>, sidesText(each)])}
+        />
       </section>
       <section class="upstream">
         <h2>Rules</h2>

@@ -68,7 +68,7 @@ export function readSources(
   )
 }
 
-/** Returns the versions that the tool sees, the highest first; undefined if this registry has no such package. */
+/** Returns the versions that the tool sees, the highest first; undefined unless only this registry supplies the name. */
 async function ownVersions(
   { client }: GatewayCaller,
   protocol: PackageManager,
@@ -80,7 +80,7 @@ async function ownVersions(
   const found = await (ref && client.registry.getPackage(ref, demand))?.catch((error: unknown) => {
     if (!hasReason(error, 'PACKAGE_NOT_FOUND')) throw error
   })
-  if (!found || found.isUnhidden) return undefined
+  if (!found || found.isUnhidden || found.isMerged) return undefined
   if (format.canonicalName(format.nativeName(found.ref)) !== format.canonicalName(name)) return []
   return found.versions
     .filter(({ version, facts }) =>
@@ -101,6 +101,12 @@ function ofUpstream(protocol: PackageManager, declared: Declared, found: Upstrea
   const { upstream, versions, isComplete, failure } = found
   const from = upstream === undefined ? 'from the cache' : `from the upstream ${upstream}`
   const source = chosen(protocol, declared, versions, from)
+  const isHosted = versions.some(({ version, origin }) => version === source.version && origin === 'hosted')
+  if (isHosted)
+    return {
+      ...source,
+      words: `from this registry${isComplete ? '' : '; the upstream may have a newer version'}`,
+    }
   if (isComplete || upstream === undefined) return source
   const more = source.version === undefined ? 'no version that fits is cached' : 'it may have a newer version'
   const words = `${from}${failure === undefined ? '' : ', which does not answer'}; ${more}`

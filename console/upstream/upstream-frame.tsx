@@ -19,7 +19,9 @@ export function UpstreamFrame({
 }) {
   const { of, name, shown, latest, manifest, upstream, versions, rules, failure, isComplete } = data
   const { viewer, rights } = useSite()
-  const place = (to?: string) => nativePage(of, shown === latest ? undefined : shown.version, to)
+  // Without a version, the address of a merged name leads to the package of this registry.
+  const isMerged = versions.some(({ origin }) => origin === 'hosted')
+  const place = (to?: string) => nativePage(of, shown === latest && !isMerged ? undefined : shown.version, to)
   const needed = UPSTREAM_FORMATS[of.protocol].declaredThere(manifest).filter(({ isDev }) => !isDev)
   // The version that people miss: the newest one, if something holds it back.
   const newest = versions.find(({ tags }) => tags.includes('latest')) ?? versions[0]
@@ -93,7 +95,8 @@ export function UpstreamFrame({
           )}
           {shown !== latest && latest?.hold === undefined && (
             <p>
-              The latest version is <Link to={nativePage(of)}>{latest?.version}</Link>.
+              The latest version is{' '}
+              <Link to={nativePage(of, isMerged ? latest?.version : undefined)}>{latest?.version}</Link>.
             </p>
           )}
           {part === undefined && shown.hold === undefined && isPlain && (

@@ -70,7 +70,11 @@ export async function upstreamPageOr(
       return <OverviewPage data={data} advisories={found && (found.packages[0]?.advisories ?? [])} />
     }
     case 'versions':
-      return <VersionsPage data={data} cursor={asked.cursor} />
+      return (
+        <UpstreamFrame data={data} part="versions">
+          <VersionList data={data} cursor={asked.cursor} />
+        </UpstreamFrame>
+      )
     case 'dependencies': {
       const declared = UPSTREAM_FORMATS[of.protocol].declaredThere(data.manifest)
       const sources = await readSources(caller, of.protocol, declared, { demand, settings })
@@ -146,27 +150,27 @@ function OverviewPage({
   )
 }
 
-/** @param cursor the last version of the page before */
-function VersionsPage({
+type Listing = Pick<UpstreamData, 'of' | 'rules' | 'versions'>
+
+/** One page of versions, as `upstream show` explains them. @param cursor the last version of the page before */
+export function VersionList({
   data,
   cursor,
 }: {
-  readonly data: UpstreamData
+  readonly data: Listing
   readonly cursor: string | undefined
 }) {
   const rest = data.versions.slice(data.versions.findIndex(({ version }) => version === cursor) + 1)
   const next = rest.length > VERSIONS_SHOWN ? rest[VERSIONS_SHOWN - 1]?.version : undefined
   return (
-    <UpstreamFrame data={data} part="versions">
-      <div class="wide upstream">
-        <VersionTable
-          data={data}
-          versions={rest.slice(0, VERSIONS_SHOWN)}
-          empty="There are no older versions."
-        />
-        <NextPage to={nativePage(data.of, 'versions')} cursor={next} />
-      </div>
-    </UpstreamFrame>
+    <div class="wide upstream">
+      <VersionTable
+        data={data}
+        versions={rest.slice(0, VERSIONS_SHOWN)}
+        empty="There are no older versions."
+      />
+      <NextPage to={nativePage(data.of, 'versions')} cursor={next} />
+    </div>
   )
 }
 
@@ -175,7 +179,7 @@ function VersionTable({
   versions,
   empty,
 }: {
-  readonly data: UpstreamData
+  readonly data: Listing
   readonly versions: readonly UpstreamVersion[]
   readonly empty: string
 }) {

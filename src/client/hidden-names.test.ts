@@ -19,6 +19,7 @@ it.each([
   ['acme-web', { package: 'pypi:acme-web' }, false],
   ['acme-web', { package: 'pypi:acme-web', isCached: true }, true],
   ['left-pad', {}, true],
+  ['left-pad', { isOwn: true, isReserved: false, isMerged: true }, false],
   ['left-pad', { isOwn: true }, false],
   ['left-pad', { isOwn: true, isReserved: false }, true],
 ])('%s with %j needs a warning: %s', (name, more, expected) => {

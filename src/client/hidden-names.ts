@@ -17,7 +17,8 @@ const NO_ANSWER = ['UNSUPPORTED', 'CALLER_UNKNOWN', 'KEY_REVOKED', 'NOT_ALLOWED'
  * versions make it certain. A reserved name counts as meant once it has a package, and at once if it has a scope or a format before it,
  * since teams reserve those by pattern.
  */
-export function mayHide({ package: key, name, isOwn, isReserved, isCached }: SharedName): boolean {
+export function mayHide({ package: key, name, isOwn, isReserved, isCached, isMerged }: SharedName): boolean {
+  if (isMerged) return false
   return isOwn ? !isReserved : isCached || !isReserved || !(name.startsWith('@') || prefixOf(key))
 }
 
@@ -26,10 +27,18 @@ export async function findHiding(
   client: MarketplaceClient,
   refs: readonly PackageRef[],
 ): Promise<SharedName[]> {
+  return (await findShared(client, refs)).filter(mayHide)
+}
+
+/** Returns those of some packages whose names an upstream is for. None if the registry does not tell. */
+export async function findShared(
+  client: MarketplaceClient,
+  refs: readonly PackageRef[],
+): Promise<SharedName[]> {
   try {
     // Most publishes concern no upstream, and should not wait for a majority twice. But a name is often reserved just before.
     const known = await client.upstreams.sharedNames(refs, { consistency: 'stale' })
-    return known.length === 0 ? [] : (await client.upstreams.sharedNames(refs)).filter(mayHide)
+    return known.length === 0 ? [] : await client.upstreams.sharedNames(refs)
   } catch (error) {
     if (error instanceof MarketplaceError && NO_ANSWER.includes(error.reason)) return []
     throw error

@@ -59,7 +59,8 @@ export function groupText({ members, merged }: ShownUpstreamGroup): string {
 }
 
 /** Says whether the image of a tag can be pulled without its upstream. */
-export function wholenessText({ isWhole, platforms = [] }: UpstreamVersion): string {
+export function wholenessText({ isWhole, platforms = [], origin }: UpstreamVersion): string {
+  if (origin === 'hosted') return 'from this registry'
   if (!isWhole) return 'needs the upstream'
   return platforms.length === 0 ? 'wholly cached' : `wholly cached for ${platforms.join(', ')}`
 }
@@ -80,4 +81,9 @@ export function originText({
     return upstream === undefined ? 'this registry' : `this registry, in place of ${upstream}`
   if (origin === 'cache') return upstream === undefined ? 'the cache' : `the cache of ${upstream}`
   return upstream
+}
+
+/** Says where the versions of an unhidden name come from. */
+export function sidesText({ isMerged }: { readonly isMerged?: boolean | undefined }): string {
+  return isMerged ? 'this registry and the upstream' : 'only the upstream'
 }

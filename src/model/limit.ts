@@ -131,6 +131,8 @@ export const LIMITS = {
   lockPinBatchBytesMax: 128 * KIB,
   /** Hosts of other registries whose images a namespace stands in for. */
   mappedHostsMax: 64,
+  /** Unhidden names that `upstream list` shows. They fit into one message. */
+  listedUnhiddenNamesMax: 10_000,
   oldAddressesMax: 1_000,
   /** The keys that used an old address last. */
   oldAddressKeysMax: 200,

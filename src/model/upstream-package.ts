@@ -194,3 +194,11 @@ export const LISTINGS_CLUSTER_VERSION = 6
 export interface ChecksumMismatch extends CacheKey {
   readonly sha256: Digest
 }
+
+/** A name that an admin has given back to its upstream. */
+export interface ShownUnhiddenName {
+  /** With its format, such as `npm:lodash`. */
+  readonly name: string
+  /** Whether installers get the versions of this registry too. */
+  readonly isMerged: boolean
+}

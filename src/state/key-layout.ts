@@ -411,6 +411,7 @@ export const ranges = {
     ranges.prefix(builder.of(TABLE.access).byte(ACCESS.scope).text(scope).finish()),
   identityAccounts: (issuer: string, claim: string): KeyRange =>
     ranges.prefix(builder.of(TABLE.access).byte(ACCESS.identity).text(issuer).text(claim).finish()),
+  unhidden: (): KeyRange => ranges.prefix(Uint8Array.of(TABLE.upstream, UPSTREAM.unhidden)),
   allUpstreamVersions: (): KeyRange => ranges.prefix(Uint8Array.of(TABLE.upstream, UPSTREAM.version)),
   upstreamVersions: ({ protocol, name }: UpstreamNamed): KeyRange =>
     ranges.prefix(builder.of(TABLE.upstream).byte(UPSTREAM.version).text(protocol).text(name).finish()),
@@ -443,9 +444,18 @@ export function endOf(prefix: Uint8Array): Uint8Array {
 
 /** Reads whom a key made by `keys.dependent` depends on. The name is folded. */
 export function dependedOn(key: Uint8Array): PackageRef {
-  const namespaceEnd = endOfText(key, 1)
+  return refAt(key, 1)
+}
+
+/** Reads the folded name in a key made by `keys.unhidden`. */
+export function unhiddenIn(key: Uint8Array): PackageRef {
+  return refAt(key, 2)
+}
+
+function refAt(key: Uint8Array, from: number): PackageRef {
+  const namespaceEnd = endOfText(key, from)
   const nameEnd = endOfText(key, namespaceEnd + 2)
-  const namespace = decoder.decode(key.subarray(1, namespaceEnd)) as Namespace
+  const namespace = decoder.decode(key.subarray(from, namespaceEnd)) as Namespace
   const name = decoder.decode(key.subarray(namespaceEnd + 2, nameEnd)) as PackageName
   return namespace === '' ? { name } : { namespace, name }
 }

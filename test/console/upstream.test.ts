@@ -214,6 +214,25 @@ describe.skipIf(browserPath === undefined)('upstreams in the web UI', () => {
     expect(await flawsOf(page, 'cached-image')).toEqual([])
   })
 
+  test('a merged name is on the admin page, and a dependency on it comes from the side that fits', async () => {
+    upstream.publish('both', '2.0.0')
+    for (const major of [1, 2])
+      upstream.publish('user', `${major}.0.0`, { dependencies: { both: `^${major}` } })
+    await site.change('unhidePackage', { package: 'both', merge: 'versions' })
+    const { body } = await publishBody('both', '1.0.0')
+    const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' }
+    await fetch(`${site.url}/npm/both`, { method: 'PUT', headers, body: JSON.stringify(body) })
+    expect(await read('/admin/upstreams', true)).toContain('npm:both this registry and the upstream')
+    expect(await read('/packages/_/user/1.0.0/dependencies', true)).toMatch(
+      /both .*1.0.0.*from this registry/,
+    )
+    expect(await read('/packages/_/user/2.0.0/dependencies', true)).toMatch(
+      /both .*2.0.0.*from the upstream near/,
+    )
+    await open('/packages/_/both/versions')
+    expect(await flawsOf(page, 'merged-versions')).toEqual([])
+  })
+
   test('a page lists the cached versions while its upstream is down', async () => {
     await upstream.stop()
     // A new address, so that the node has no document from it.

@@ -1,6 +1,10 @@
 // One name with own versions beside public ones, in each format, in a private registry.
 import { hash } from 'node:crypto'
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
+import { nativePage } from '../../console/upstream/upstream-formats.js'
+import type { PackageManager } from '../../src/model/format.js'
 import { UPSTREAM_LIMITS } from '../../src/upstream/upstream-client.js'
 import { DOCUMENT_LIMITS } from '../../src/upstream/upstream-documents.js'
 import { sampleOf } from '../access-model/formats.js'
@@ -114,6 +118,58 @@ describe.each(FORMATS.filter(({ canMerge }) => canMerge))('$protocol', (format) 
     await site.command(`upstream unhide ${typed(word)} --merge`)
     expect(await listed(word)).toEqual(['1.0.0', '1.7.1'])
   })
+
+  test('the web UI, `info` and `upstream list` tell of both sides, and each version has a page', async () => {
+    offer('shown', '2.0.0')
+    await site.command(`upstream unhide ${typed('shown')} --merge`)
+    await publish('shown', 1)
+    await download('shown', '2.0.0')
+    const page = nativePage({ protocol: protocol as PackageManager, name: nameOf('shown') })
+    expect(await site.said(page)).toContain('Merged name')
+    const table = /<tbody>.*<\/tbody>/s.exec(await site.said(`${page}/versions`))?.[0] ?? ''
+    expect(table).toMatch(/2\.0\.0.*public-.*1\.7\.1.*this registry/s)
+    const [ofPublic = '', ofOwn = ''] = [...table.matchAll(/href="([^"]*)"/g)].map(([, path]) => path)
+    expect(await site.said(ofPublic)).toContain(`href="${ofPublic}/dependencies"`)
+    expect(await site.said(ofOwn)).toContain('Merged name')
+    expect((await site.run(`info ${typed('shown')}`, { json: false })).err).toContain('upstream show')
+    expect((await site.command('upstream list')).unhidden).toContainEqual({
+      name: typed('shown'),
+      isMerged: true,
+    })
+  })
+
+  test('a takedown finds either side, and an own version does not give way to the public one', async () => {
+    for (const version of ['1.0.1', '1.0.2', '1.7.4']) offer('leak', version)
+    const takedown = (version: string) =>
+      `takedown ${typed('leak')}@${protocol === 'go' ? 'v' : ''}${version}`
+    for (const version of ['1.0.1', '1.7.4']) {
+      await download('leak', version)
+      // A file is stored after it was sent.
+      await vi.waitFor(() => site.command(`${takedown(version)} --dry-run`), 20_000)
+    }
+    await site.command(`upstream unhide ${typed('leak')} --merge`)
+    await publish('leak', 4)
+    for (const version of ['1.0.1', '1.7.4']) {
+      await site.command(`${takedown(version)} --reason leak --yes`)
+      expect(await download('leak', version)).toBeOneOf([403, 410])
+    }
+    expect(await download('leak', '1.0.2')).toBeTypeOf('string')
+  })
+
+  test.runIf(protocol === 'pypi')(
+    'prefetch caches the public versions, and counts the own ones',
+    async () => {
+      offer('locked', '1.0.0')
+      await site.command(`upstream unhide ${typed('locked')} --merge`)
+      await publish('locked', 1)
+      const components = ['1.0.0', '1.7.1', '9.0.0'].map((version) => ({
+        purl: `pkg:pypi/locked@${version}`,
+      }))
+      await writeFile(join(site.work, 'bom.json'), JSON.stringify({ bomFormat: 'CycloneDX', components }))
+      const { json } = await site.run('upstream prefetch bom.json --no-pin')
+      expect(json).toMatchObject({ cached: 1, own: 1, refused: [{ version: '9.0.0' }] })
+    },
+  )
 
   test('one name is freed from a reserved prefix, and the others stay secret', async () => {
     const open = hash('sha256', offer('acmeopen', '1.0.0'))

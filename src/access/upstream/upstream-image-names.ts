@@ -63,3 +63,9 @@ export function cachedImageName(
   if (host !== undefined && chosen === undefined && !isBehindProxy) return undefined
   return upstream === undefined ? name : imagePrefixOf(upstream) + remoteName(upstream, name)
 }
+
+/** Returns the names at upstreams that a repository of this registry stands for. `nginx` is also `library/nginx`. Apply uses it. */
+export function imageSpellings(upstreams: readonly Upstream[], name: string): string[] {
+  const long = name.includes('/') ? cachedImageName(upstreams, name) : `library/${name}`
+  return [name, long ?? name]
+}

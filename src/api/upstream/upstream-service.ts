@@ -2,7 +2,13 @@ import type { CacheLimit, Upstream, UpstreamRule } from '../../access/upstream/u
 import { reducedDocument } from '../../formats/npm/registry/reduced-documents.js'
 import { UpstreamKeys } from '../../formats/npm/registry/upstream-keys.js'
 import { MarketplaceError } from '../../model/error.js'
-import { formatDigest, toImageDigest, toManifestReference, toRepository } from '../../model/image-name.js'
+import {
+  formatDigest,
+  repositoryName,
+  toImageDigest,
+  toManifestReference,
+  toRepository,
+} from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import type { CallOptions, RegistryContext } from '../../registry/context.js'
 import { noteUpstreamDownload } from '../../registry/inventory/downloaders.js'
@@ -15,7 +21,7 @@ import type { ImageQuestion } from '../../registry/upstream/image-place.js'
 import { tryUpstream } from '../../registry/upstream/try-upstream.js'
 import { readAttestations } from '../../registry/upstream/upstream-attestations.js'
 import { isPending } from '../../registry/upstream/upstream-fetches.js'
-import { sharedNames } from '../../registry/upstream/upstream-names.js'
+import { sharedNames, unhiddenNames } from '../../registry/upstream/upstream-names.js'
 import { UpstreamPackages } from '../../registry/upstream/upstream-packages.js'
 import type { UpstreamServiceHandlers } from '../../rpc/gen/ggen/marketplace/v1/UpstreamService.js'
 import { type Received, type Sent, textOrAbsent, toCount } from '../../wire/message.js'
@@ -66,6 +72,7 @@ export function upstreamService(
           .map(({ host, namespace }) => ({ host, namespace })),
         indexAliases: [...view.upstreams.indexAliases()],
         sharedNames: await sharedNames(view, request.packages),
+        unhidden: request.withUnhidden ? await unhiddenNames(view) : [],
       }
     }),
     FindUpstreamPackage: unary(api, 'FindUpstreamPackage', async (request) => {
@@ -177,8 +184,13 @@ function imageMethods(
     }),
     ListUpstreamReferrers: unary(api, 'ListUpstreamReferrers', async (request, options) => {
       const subject = toImageDigest(request.subject, 'subject')
-      const { index, referrers } = await images.referrers(questionOf(request, options), subject)
-      return { index, historyId, descriptors: referrers.map((each) => JSON.stringify(each)) }
+      const { index, referrers, merged } = await images.referrers(questionOf(request, options), subject)
+      return {
+        index,
+        historyId,
+        descriptors: referrers.map((each) => JSON.stringify(each)),
+        mergedRepository: merged === undefined ? '' : repositoryName(merged),
+      }
     }),
   }
 }

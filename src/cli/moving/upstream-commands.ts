@@ -1,15 +1,17 @@
 import { displayName } from '../../access/display-name.js'
 import type { NamePattern } from '../../access/upstream/upstream.js'
 import { covers } from '../../access/upstream/upstream-names.js'
-import { findHiding, hidingWarnings } from '../../client/hidden-names.js'
+import { findShared, hidingWarnings } from '../../client/hidden-names.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { allEntries } from '../../client/pages.js'
-import { formatIn, nativeNameIn } from '../../client/typed-upstream.js'
+import { type FormatFlags, flaggedFormat, formatIn, nativeNameIn } from '../../client/typed-upstream.js'
 import { MarketplaceError, unlessRefused } from '../../model/error.js'
-import { FORMATS, PACKAGE_MANAGERS, type PackageManager, upstreamNameOf } from '../../model/format.js'
+import { FORMATS, PACKAGE_MANAGERS, upstreamNameOf } from '../../model/format.js'
+import { isImageName, isRepository, OCI_PREFIX, toRepository } from '../../model/image-name.js'
 import { toIndexAlias } from '../../model/index-alias.js'
 import { type PackageRef, parsePackageRef } from '../../model/package-id.js'
 import { parseTypedPackage } from '../../model/typed-namespace.js'
+import { UPSTREAM_PROTOCOLS } from '../../model/upstream-package.js'
 import type { Signer } from '../../trust/signer.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
@@ -33,9 +35,9 @@ export const addUpstreamMoveCommands: AddCommand = (parent, context) => {
     .description(
       "Let installers get an upstream's package, although its name is reserved or a package here has it. That one stays, and `upstream reserve` brings it back.",
     )
-    .argument('<names...>', 'Names, such as lodash or @types/node')
+    .argument('<names...>', 'Names, such as lodash, @types/node or oci:nginx')
     .option('--merge', 'Serve the versions of both. If both have a version, the one here wins')
-    .addOption(formatOption(PACKAGE_MANAGERS))
+    .addOption(formatOption(UPSTREAM_PROTOCOLS))
     .option('--cargo', 'The same as --format cargo')
     .option('--pypi', 'The same as --format pypi')
     .addHelpText(
@@ -43,7 +45,11 @@ export const addUpstreamMoveCommands: AddCommand = (parent, context) => {
       example('upstream unhide lodash', 'upstream unhide maven:org.yaml:snakeyaml --merge'),
     )
     .action((names, options, command) =>
-      unhide(context(command), names, formatIn(options, names[0]), options.merge),
+      unhide(
+        context(command),
+        names.map((name: string) => refOf(name, options, names[0])),
+        options.merge,
+      ),
     )
 }
 
@@ -59,15 +65,21 @@ async function alias(context: CommandContext, given: string, removes: boolean): 
   ])
 }
 
+/** @param first the first of all names. Its format counts for those that name none. @throws INVALID_NAME, INVALID_ARGUMENT */
+function refOf(name: string, flags: FormatFlags, first = name): PackageRef {
+  if (isImageName(name)) return toRepository(name.slice(OCI_PREFIX.length), 'NAMES')
+  const hasFormat = name.includes(':')
+  if (flaggedFormat(flags, UPSTREAM_PROTOCOLS) === 'oci' || (isImageName(first) && !hasFormat))
+    return toRepository(name, 'NAMES')
+  const manager = formatIn(flags, isImageName(first) ? name : first)
+  return parseTypedPackage(FORMATS[manager].qualifiedName(nativeNameIn(manager, name)), 'NAMES')
+}
+
 async function unhide(
   context: CommandContext,
-  names: readonly string[],
-  manager: PackageManager,
+  refs: readonly PackageRef[],
   merge: true | undefined,
 ): Promise<void> {
-  const refs = names.map((name) =>
-    parseTypedPackage(FORMATS[manager].qualifiedName(nativeNameIn(manager, name)), 'NAMES'),
-  )
   const { signer } = await context.signingKey(undefined, { make: false })
   const done = await context.withCluster(async (client) => {
     const done = []
@@ -95,10 +107,17 @@ async function unhideOne(
     throw refused(`no upstream is for ${displayName(ref)}`, 'add one first: ggen-market upstream add')
   const { name, upstream } = shared
   const reserved = (await upstreams.list()).reserved as readonly NamePattern[]
-  const exact = reserved.filter((pattern) => !pattern.endsWith('*') && covers(pattern, upstreamNameOf(ref)))
+  const of = isRepository(ref) ? { protocol: 'oci' as const, name } : upstreamNameOf(ref)
+  const exact = reserved.filter((pattern) => !pattern.endsWith('*') && covers(pattern, of))
   const { changed } = await access.change(signer, { action: 'unhidePackage', ref, merge })
   for (const packages of exact) await access.change(signer, { action: 'releaseNames', packages })
-  if ((await upstreams.sharedNames([ref]))[0]?.isReserved)
+  const [after] = await upstreams.sharedNames([ref])
+  if (isRepository(ref) && after?.isOwn && !after.isMerged)
+    throw refused(
+      `another repository here still hides ${name}`,
+      'unhide that one too: its name differs only by library/',
+    )
+  if (after?.isReserved)
     throw refused(`${name} is still reserved by a prefix`, 'upgrade all nodes, and repeat this command')
   return { name, upstream, changed: changed || exact.length > 0 }
 }
@@ -126,8 +145,8 @@ export async function warningsBeforeReserving(
     const refs = PACKAGE_MANAGERS.flatMap(
       (id) => unlessRefused(() => parsePackageRef(FORMATS[id].qualifiedName(pattern))) ?? [],
     )
-    for (const { name, upstream, isCached, isOwn, isReserved } of await findHiding(client, refs))
-      if (isCached && !isOwn && !isReserved)
+    for (const { name, upstream, isCached, isOwn, isReserved, isMerged } of await findShared(client, refs))
+      if (isCached && (isMerged || !isOwn) && !isReserved)
         warnings.push(
           `projects install ${name} from the upstream ${upstream}, and the reservation hides it. To undo it: ggen-market upstream release ${pattern}`,
         )

@@ -1,5 +1,6 @@
 import { toolsOf } from '../../client/file-formats.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
+import { sidesText } from '../../client/upstream-text.js'
 import { hintAtPypi, releaseOfFile } from '../../formats/pypi/cli/release.js'
 import { hasReason, MarketplaceError, undefinedOn } from '../../model/error.js'
 import { namesImage, OCI_PREFIX, toRepository } from '../../model/image-name.js'
@@ -7,6 +8,7 @@ import type { PackageVersion } from '../../model/metadata.js'
 import { hasFiles } from '../../model/name-prefix.js'
 import { type PackageRef, packageKey } from '../../model/package-id.js'
 import { quietly } from '../../model/quietly.js'
+import { qualifiedNameOf } from '../../model/typed-namespace.js'
 import { isPrerelease } from '../../model/version.js'
 import { type AddCommand, example, staleOption } from '../add-command.js'
 import { type CommandContext, readDemand, type StaleOption } from '../command-context.js'
@@ -93,8 +95,13 @@ async function info(context: CommandContext, name: string, options: InfoOptions)
   if (namesImage(name)) return (await import('./image-info.js')).imageInfo(context, name, options)
   refuseBareImage(name)
   const query = parseNameAndVersion(await releaseOfFile(context.shell, name))
+  const withClient = <T>(read: (client: MarketplaceClient) => Promise<T>) =>
+    context.withClient(async (client) => {
+      const noted = noteUpstreamSide(context, client, query)
+      return read(client).finally(() => noted)
+    })
   if (options.versions === true) {
-    const { versions, index } = await context.withClient((client) =>
+    const { versions, index } = await withClient((client) =>
       client.listVersions(query, readDemand(options)).catch((error) => hintAtOthers(client, query, error)),
     )
     context.output.result(
@@ -120,7 +127,7 @@ async function info(context: CommandContext, name: string, options: InfoOptions)
     )
     return
   }
-  const { answer, quality, together, isGgen } = await context.withClient(async (client) => {
+  const { answer, quality, together, isGgen } = await withClient(async (client) => {
     const demand = readDemand(options)
     // Both are about the latest version.
     const isLatest = query.version === undefined
@@ -149,6 +156,21 @@ async function info(context: CommandContext, name: string, options: InfoOptions)
       ...describeMerit(quality, together),
       ...howToInstall(answer.version, query.version !== undefined),
     ],
+  )
+}
+
+/** Tells people if installers get other versions than those that `info` knows. */
+async function noteUpstreamSide(
+  context: CommandContext,
+  client: MarketplaceClient,
+  ref: PackageRef,
+): Promise<void> {
+  if (context.output.json) return
+  // The note is no reason to fail.
+  const found = await client.getPackage(ref, { consistency: 'stale' }).catch(() => undefined)
+  if (!found?.isMerged && !found?.isUnhidden) return
+  context.output.note(
+    `installers get versions from ${sidesText(found)}: \`ggen-market upstream show ${qualifiedNameOf(found.ref)}\` lists them`,
   )
 }
 

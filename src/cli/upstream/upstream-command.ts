@@ -3,7 +3,7 @@ import { type NamePattern, toUpstreamName } from '../../access/upstream/upstream
 import type { ShownUpstream, UpstreamTrial } from '../../client/calls/upstream-calls.js'
 import { parsePatternArgument, readUpstream, type UpstreamOptions } from '../../client/typed-upstream.js'
 import { UPSTREAM_PRESETS } from '../../client/upstream-presets.js'
-import { groupText, ruleLine } from '../../client/upstream-text.js'
+import { groupText, ruleLine, sidesText } from '../../client/upstream-text.js'
 import { MarketplaceError } from '../../model/error.js'
 import { FORMATS } from '../../model/format.js'
 import { quoted } from '../../model/quoted.js'
@@ -164,14 +164,18 @@ function notTried(error: unknown): UpstreamTrial {
 }
 
 async function list(context: CommandContext): Promise<void> {
-  const { upstreams, groups, mappedHosts, reserved, rules, indexAliases, index } = await context.withCluster(
-    (client) => client.upstreams.list(),
+  const [settings, unhidden] = await context.withCluster((client) =>
+    Promise.all([client.upstreams.list(), client.upstreams.unhidden()]),
   )
-  context.output.result({ upstreams, groups, mappedHosts, reserved, rules, indexAliases, index }, [
+  const { upstreams, groups, mappedHosts, reserved, rules, indexAliases, index } = settings
+  context.output.result({ upstreams, groups, mappedHosts, reserved, unhidden, rules, indexAliases, index }, [
     ...(upstreams.length === 0 ? ['there is no upstream'] : upstreams.map(lineOf)),
     ...groups.map((group) => `group ${group.name}: ${groupText(group)}`),
     ...mappedHosts.map(({ host, namespace }) => `images of ${host} are those of @${namespace}`),
     ...(reserved.length === 0 ? [] : [`reserved names: ${reserved.join(', ')}`]),
+    ...unhidden.map(
+      (each) => `${each.isMerged ? 'merged' : 'unhidden'} ${each.name}: from ${sidesText(each)}`,
+    ),
     ...rules.map((rule) => `rule ${ruleLine(rule)}`),
     ...indexAliases.map((url) => `alias of this registry for cargo: ${url}`),
   ])

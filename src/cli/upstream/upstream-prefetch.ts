@@ -6,6 +6,7 @@ import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { counted } from '../../model/count.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import { FORMATS, PACKAGE_MANAGERS } from '../../model/format.js'
+import { parsePackageRef } from '../../model/package-id.js'
 import { formatBytes } from '../../model/size.js'
 import { containerOf, releaseIdentity, type UpstreamVersionId } from '../../model/upstream-package.js'
 import { Semaphore } from '../../runtime/semaphore.js'
@@ -188,7 +189,23 @@ async function fetchVersion(
   } catch (error) {
     if (!(error instanceof MarketplaceError)) throw error
     if (error.reason === 'PACKAGE_NOT_FOUND' && (await isOwn(client, protocol, name))) return { kind: 'own' }
+    if (await isOwnVersion(client, id)) return { kind: 'own' }
     return { kind: 'failed', id, error }
+  }
+}
+
+/** Whether this registry supplies a version of a merged name. */
+async function isOwnVersion(
+  { registry }: MarketplaceClient,
+  { protocol, name, version }: UpstreamVersionId,
+): Promise<boolean> {
+  try {
+    const ref = parsePackageRef(FORMATS[protocol].qualifiedName(name))
+    const { isMerged, versions } = await registry.getPackage(ref, { versions: [version] })
+    return isMerged === true && versions.length > 0
+  } catch (error) {
+    if (error instanceof MarketplaceError) return false
+    throw error
   }
 }
 

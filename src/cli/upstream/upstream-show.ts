@@ -48,18 +48,21 @@ async function showImage(context: CommandContext, text: string): Promise<void> {
   )
   const shown = versions.filter(({ version }) => version === (tag ?? version))
   if (tag !== undefined && shown.length === 0) throw unknownVersion(name, tag, 'oci')
-  const tags = shown.map(({ version, sha256, sizeBytes = 0, isWhole, platforms, hold, heldBy }) => ({
+  const tags = shown.map(({ version, origin, sha256, sizeBytes = 0, isWhole, platforms, hold, heldBy }) => ({
     tag: version,
+    origin,
     digest: sha256 && formatDigest(sha256),
     sizeBytes,
     isWhole,
     platforms,
     rule: hold === 'takedown' ? hold : heldBy,
   }))
+  const cached = versions.filter(({ origin }) => origin !== 'hosted')
   context.output.result({ protocol: 'oci', name, upstream, tags }, [
-    `${name}: ${counted(versions.length, 'cached tag')}${upstream === undefined ? '' : `, from ${upstream}`}`,
-    ...tags.map(({ tag, digest, sizeBytes, rule }, at) => {
+    `${name}: ${counted(cached.length, 'cached tag')}${upstream === undefined ? '' : `, from ${upstream}`}`,
+    ...tags.map(({ tag, origin, digest, sizeBytes, rule }, at) => {
       const state = rule === undefined ? wholenessText(shown[at] as UpstreamVersion) : `blocked by ${rule}`
+      if (origin === 'hosted') return `  ${tag}  ${digest}  ${state}`
       return `  ${tag}  ${digest}  ${formatBytes(sizeBytes)}  ${state}`
     }),
   ])
@@ -134,7 +137,7 @@ function descriptionOf(found: UpstreamPackage, protocol: PackageManager): Upstre
   }
 }
 
-/** Whether this registry has a package of this name. Then no other registry may learn of it. */
+/** Whether only this registry supplies a package of this name. Then no other registry may learn of it. */
 export async function isOwn(
   { registry }: MarketplaceClient,
   protocol: PackageManager,
@@ -142,7 +145,8 @@ export async function isOwn(
 ): Promise<boolean> {
   try {
     const ref = parseTypedPackage(FORMATS[protocol].qualifiedName(name), 'name')
-    return (await registry.getPackage(ref)).isUnhidden === undefined
+    const { isUnhidden, isMerged } = await registry.getPackage(ref)
+    return !isUnhidden && !isMerged
   } catch (error) {
     const { reason } = error as MarketplaceError
     if (reason === 'PACKAGE_NOT_FOUND' || reason === 'INVALID_NAME') return false

@@ -19,6 +19,7 @@ import type {
   CacheUsage,
   EvictionPause,
   SharedName,
+  ShownUnhiddenName,
   UpstreamProtocol,
 } from '../../model/upstream-package.js'
 import { type Received, textOrAbsent } from '../../wire/message.js'
@@ -187,6 +188,13 @@ export class UpstreamCalls {
       index: answer.index,
       historyId: answer.historyId,
     }
+  }
+
+  /** Lists the names that an admin has given back to their upstreams. Nodes of earlier releases list none. */
+  async unhidden(demand: ReadDemand = {}): Promise<readonly ShownUnhiddenName[]> {
+    const request = { withUnhidden: true, ...readDemandToMessage(demand) }
+    const { unhidden } = await (await this.cluster()).read('upstreams', 'listUpstreams', request)
+    return unhidden
   }
 
   /** Returns the old address that a path is at. Only gateways need it. */

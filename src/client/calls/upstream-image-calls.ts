@@ -114,14 +114,27 @@ export class UpstreamImageCalls {
   }
 
   /** Returns the descriptors of all manifests that have a subject, as in an image index. */
-  async referrers(
+  async referrers(of: UpstreamRepository, subject: Digest): Promise<ReferrerDescriptor[]> {
+    return (await this.findReferrers(of, subject)).descriptors
+  }
+
+  /** Does the same. For a merged name, it also returns the repository of this registry whose referrers count too. */
+  async findReferrers(
     of: UpstreamRepository,
     subject: Digest,
-  ): Promise<{ readonly digest: string; readonly artifactType?: unknown }[]> {
+  ): Promise<{ readonly descriptors: ReferrerDescriptor[]; readonly merged: RepositoryRef | undefined }> {
     const request = { ...named(of), subject: formatDigest(subject) }
-    const { descriptors } = await this.#call('upstreams', 'listUpstreamReferrers', request)
-    return descriptors.map((text) => JSON.parse(text))
+    const { descriptors, mergedRepository } = await this.#call('upstreams', 'listUpstreamReferrers', request)
+    return {
+      descriptors: descriptors.map((text) => JSON.parse(text)),
+      merged: mergedRepository ? toRepository(mergedRepository) : undefined,
+    }
   }
+}
+
+interface ReferrerDescriptor {
+  readonly digest: string
+  readonly artifactType?: unknown
 }
 
 function named({ ref, host = '', ...demand }: UpstreamRepository) {

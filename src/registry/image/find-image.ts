@@ -52,6 +52,7 @@ export async function getManifest(
   options: CallOptions = {},
 ): Promise<FoundManifest> {
   await using view = await openView(context, demand, options)
+  if (demand.isPull && view.upstreams.unhiding(ref) === 'upstream') throw manifestNotFound(ref, reference)
   const manifest = findManifest(view, ref, reference)
   const { digest, sizeBytes } = manifest
   if (demand.isPull) await checkPull(context, view, { ref, reference, manifest }, options)

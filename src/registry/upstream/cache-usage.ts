@@ -1,10 +1,12 @@
 import type { CacheLimit } from '../../access/upstream/upstream.js'
 import type { Amount, CachedName, CacheKey, CacheUsage, UpstreamNamed } from '../../model/upstream-package.js'
+import { isOfPackage } from '../../model/upstream-package.js'
 import type { StateView } from '../../state/state-view.js'
 import { dayOf } from '../../state/statistics/download-days.js'
 import { isPinned } from '../../state/upstream/cache-settings.js'
 import type { StoredUpstream } from '../../state/upstream/upstream-settings.js'
 import { mayAskFor } from './private-names.js'
+import { unhidingFor } from './upstream-names.js'
 import { routeIn, routeOfFile } from './upstream-route.js'
 
 /** A cached version, without its manifest. */
@@ -36,7 +38,9 @@ export async function cacheEntries(view: StateView, nowMs: number): Promise<Cach
     if (named?.name !== name || named.protocol !== protocol) named = about({ protocol, name })
     // A group may list another upstream's package now. Lock files then need the cached file as they need a withdrawn one.
     const isFrozen = withdrawn && named.route.upstreams.length > 1
-    const [upstream, ...laterUpstreams] = routeOfFile(named.route, stored.source).upstreams
+    // No upstream may be asked whether it still has a version that an own one replaces.
+    const isReplaced = named.isMerged && !mayAskFor(view, stored, settings)
+    const [upstream, ...laterUpstreams] = isReplaced ? [] : routeOfFile(named.route, stored.source).upstreams
     entries.push({
       protocol,
       name,
@@ -55,7 +59,8 @@ export async function cacheEntries(view: StateView, nowMs: number): Promise<Cach
 
   function about(of: UpstreamNamed) {
     const asked = mayAskFor(view, of, settings) ? settings.upstreams : []
-    return { ...of, isPinned: isPinned(cache.pins, of), route: routeIn(view, of, asked) }
+    const isMerged = isOfPackage(of) && unhidingFor(view, of) === 'merged'
+    return { ...of, isMerged, isPinned: isPinned(cache.pins, of), route: routeIn(view, of, asked) }
   }
 }
 

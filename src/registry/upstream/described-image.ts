@@ -7,12 +7,13 @@ import { ruleAgainstImage } from '../../upstream/upstream-rules.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { readCachedImage } from './cached-image.js'
 import { lookAtImage } from './image-place.js'
+import { isOwnTag, ownTags } from './merged-image.js'
 import { routeOfFile } from './upstream-route.js'
 
 /** Puts 1.9 before 1.10. */
 export const TAG_ORDER = new Intl.Collator('en', { numeric: true })
 
-/** Lists the tags of an upstream's repository that were pulled, the highest first. It asks no upstream. @throws PACKAGE_NOT_FOUND, INVALID_NAME */
+/** Lists the tags of an upstream's repository that were pulled, and the own ones of a merged name, the highest first. It asks no upstream. @throws PACKAGE_NOT_FOUND, INVALID_NAME */
 export async function describeImage(
   context: Pick<RegistryContext, 'state' | 'blobs' | 'content'>,
   repository: string,
@@ -21,23 +22,35 @@ export async function describeImage(
 ): Promise<UpstreamDescription> {
   const demand = minIndex === 0 ? {} : ({ consistency: 'stale', minIndex } as const)
   const question = { ref: toRepository(repository), demand, options }
-  const { place, read } = await lookAtImage(context, question, async ({ upstreams, takedowns }, { name }) => {
-    const names = (await upstreams.imageTags(name)).sort((one, other) => TAG_ORDER.compare(other, one))
+  const { place, read } = await lookAtImage(context, question, async (view, place) => {
+    const { upstreams, takedowns } = view
+    const { name, merged } = place
+    const pulled = await upstreams.imageTags(name)
+    const names = pulled
+      .filter((tag) => merged === undefined || !isOwnTag(view, merged, tag))
+      .sort((one, other) => TAG_ORDER.compare(other, one))
     const tags = names.slice(0, LIMITS.pageEntriesMax).map((tag) => {
       const digest = upstreams.imageTag(name, tag)?.digest as Digest
       return { tag, digest, isTakenDown: takedowns.ofBlob(digest) !== undefined }
     })
     const [entry] = await upstreams.versions({ protocol: 'oci', name }, 1)
-    return { tags, entry }
+    return { tags, entry, own: await ownTags(view, place) }
   })
-  if (read.entry === undefined)
+  if (read.entry === undefined && read.own.length === 0)
     throw new MarketplaceError({
       reason: 'PACKAGE_NOT_FOUND',
       field: 'name',
       message: `no image of ${repository} is cached here`,
       help: 'an image appears after its first pull through this registry',
     })
-  const versions: UpstreamVersion[] = []
+  const versions: UpstreamVersion[] = read.own.map(({ tag, digest }) => ({
+    version: tag,
+    origin: 'hosted',
+    sha256: digest,
+    tags: [],
+    isDeprecated: false,
+    isWhole: true,
+  }))
   for (const { tag, digest, isTakenDown } of read.tags) {
     const { isWhole, platforms, sizeBytes } = await readCachedImage(context, place.name, digest)
     const heldBy = ruleAgainstImage(place.rules, place.name, [tag, formatDigest(digest)])?.rule
@@ -54,6 +67,8 @@ export async function describeImage(
       platforms,
     })
   }
-  const [upstream] = routeOfFile(place.route, read.entry.source).upstreams
+  versions.sort((one, other) => TAG_ORDER.compare(other.version, one.version))
+  versions.splice(LIMITS.pageEntriesMax)
+  const [upstream] = routeOfFile(place.route, read.entry?.source).upstreams
   return { upstream: upstream?.upstream, failure: undefined, isComplete: false, versions }
 }

@@ -2,8 +2,8 @@ import { beforeEach, expect, test, vi } from 'vitest'
 import { runFor, runUntil } from '../../../test/sim/run-until.js'
 import { UPSTREAM } from '../../../test/sim/scripted-upstream.js'
 import { SimClock } from '../../../test/sim/sim-clock.js'
-import { access, changes } from '../../../test/state/access.js'
-import { NOON_MS, raise } from '../../../test/state/history.js'
+import { access, changes, realKey } from '../../../test/state/access.js'
+import { NOON_MS, raise, register } from '../../../test/state/history.js'
 import { Replica } from '../../../test/state/replica.js'
 import {
   keepVersion,
@@ -15,6 +15,7 @@ import type { AccessChange } from '../../access/access-change.js'
 import { type CacheLimit, toNamePattern } from '../../access/upstream/upstream.js'
 import type { Command } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
+import { parsePackageRef } from '../../model/package-id.js'
 import { silentLogger } from '../../runtime/logger.js'
 import { MemoryMetrics } from '../../runtime/memory-metrics.js'
 import type { StoredVersion } from '../../state/upstream/cached-versions.js'
@@ -224,4 +225,15 @@ test('waiting uses and their batches have limits', async () => {
   for (let at = 0; at <= USE_LIMITS.waitingVersionsMax; at++) uses.note({ ...one, name: `p${at}` })
   await uses[Symbol.asyncDispose]()
   expect(proposed).toHaveLength(USE_LIMITS.waitingVersionsMax / USE_LIMITS.batchVersionsMax)
+})
+
+test('a cached version that an own one replaces does not end the round', async () => {
+  await keep('a')
+  await apply(raise(6))
+  await change({ action: 'unhidePackage', ref: parsePackageRef('legacy'), merge: true })
+  const own = register('legacy@1.0.0', { verifiedKeys: [realKey('ada')], content: undefined })
+  expect(await apply(own)).toMatchObject({ type: 'registered' })
+  await limit({ sizeBytesMax: 1 })
+  await round()
+  expect([asked, await cached()]).toEqual([['a'], ['legacy']])
 })

@@ -24,6 +24,7 @@ import {
   type Place,
 } from './image-place.js'
 import { IMAGE_CACHE_LIMITS, type ImageUpstreams, type Patience, ttlMsOf } from './image-upstreams.js'
+import { refuseIfOwn } from './merged-image.js'
 import { RecentAnswers } from './recent-answers.js'
 
 export type ManifestContext = Pick<
@@ -57,7 +58,9 @@ export class ImageManifests {
 
   /** @returns `stale` if the upstream has failed. The digest is then that of the last image that is wholly cached, if there is one */
   async resolve(question: ImageQuestion, tag: ImageTag): Promise<{ digest: Digest; stale: boolean }> {
-    const { place, read } = await lookAtImage(this.context, question, (view, { name }) => {
+    const { place, read } = await lookAtImage(this.context, question, (view, place) => {
+      refuseIfOwn(view, place, { tag })
+      const { name } = place
       const known = view.upstreams.imageTag(name, tag)
       const isCached = [known?.digest, known?.fallback].some(
         (each) => each !== undefined && cachedIn(view, cachedImageKey(name, 'manifests', each)) !== undefined,

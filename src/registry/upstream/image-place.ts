@@ -24,6 +24,7 @@ import { ruleAgainstImage } from '../../upstream/upstream-rules.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { openView } from '../read-view.js'
 import { mayAskFor } from './private-names.js'
+import { unhiddenRepository } from './upstream-names.js'
 import { routeIn, type StoredRoute } from './upstream-route.js'
 
 /** A repository as a client asks for it. */
@@ -44,6 +45,10 @@ export interface Place {
   readonly route: StoredRoute<'oci'>
   readonly rules: readonly StoredRule[]
   readonly isPinned: boolean
+  /** The repository of this registry whose images are served beside those of the upstream. */
+  readonly merged: RepositoryRef | undefined
+  /** Whether an admin has given the name back to the upstream, merged or not. */
+  readonly isUnhidden: boolean
 }
 
 /** With the upstream that supplies it. */
@@ -62,12 +67,15 @@ export async function lookAtImage<T>(
   if (name === undefined || !unlessRefused(() => toRepository(name))) throw repositoryNotFound(ref)
   const of = { protocol: 'oci', name } as const
   if (!mayAskFor(view, of, settings)) throw repositoryNotFound(ref)
+  const unhidden = unhiddenRepository(view, name)
   const place = {
     index: view.appliedIndex,
     name,
     route: routeIn(view, of, upstreams),
     rules,
     isPinned: isPinned(view.upstreams.cache.pins, of),
+    merged: unhidden?.unhiding === 'merged' ? unhidden.ref : undefined,
+    isUnhidden: unhidden !== undefined,
   }
   return { place, read: await read(view, place) }
 }

@@ -25,6 +25,7 @@ export async function asMirror<T>(
       'BLOB_NOT_FOUND',
       'UPSTREAM_REFUSED',
     )
+    if (hasReason(error, 'PACKAGE_NOT_FOUND') && error.details.mappedRepository !== undefined) throw error
     if (second === undefined || !isMissing) throw error
     return answer(second)
   })

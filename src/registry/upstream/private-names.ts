@@ -18,7 +18,7 @@ import { scopeOfUpstreamName } from '../../state/upstream/stored-upstreams.js'
 import type { UpstreamSettings } from '../../state/upstream/upstream-settings.js'
 import type { HostedVersion } from './listing.js'
 import { parentsOf } from './nested-names.js'
-import { isOwnName, ownPackageNamed, unhidingFor } from './upstream-names.js'
+import { isOwnName, ownPackageNamed, unhiddenRepository, unhidingFor } from './upstream-names.js'
 
 /** A request for the document of a package. With `version`, it is for that archive or file. */
 type Request = UpstreamNamed & { readonly version?: string }
@@ -45,7 +45,9 @@ export function privateNameIn(
   const readings = protocol === 'oci' ? undefined : FORMATS[protocol].namesInRequest?.(of.name, of.version)
   const names = readings ?? [of.name]
   const [first = of.name] = names
-  const isUnhidden = () => protocol !== 'oci' && unhidingFor(view, { protocol, name: first }) !== undefined
+  const isUnhidden = () =>
+    (protocol === 'oci' ? unhiddenRepository(view, first) : unhidingFor(view, { protocol, name: first })) !==
+    undefined
   for (const name of names) {
     let why = whyPrivate(view, { protocol, name }, reserved)
     if (why !== undefined && isUnhidden()) {
@@ -77,7 +79,8 @@ export function ownVersionsBeside(
 
 /** Whether a request is about a version that this registry has, or has had. */
 function isOwnRelease(view: StateView, of: Request): boolean {
-  if (!isOfPackage(of)) return true
+  // A request for an image names no tag here. `merged-image.ts` keeps own tags and digests from the upstream.
+  if (!isOfPackage(of)) return false
   // The name of a document about one version ends with that version.
   const inName = of.name.slice(FORMATS[of.protocol].canonicalName(of.name).length + 1)
   const own = ownVersionsBeside(view, of)

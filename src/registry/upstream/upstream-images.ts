@@ -24,6 +24,7 @@ import {
   refuseIfBarred,
 } from './image-place.js'
 import { ImageUpstreams } from './image-upstreams.js'
+import { isOwnTag, ownTags, refuseIfOwn, servedBy } from './merged-image.js'
 import { asMirror } from './mirrored-image.js'
 import { outcomeOf } from './recent-answers.js'
 import { type FetchJob, isPending, type Pending, type Received } from './upstream-fetches.js'
@@ -65,7 +66,7 @@ export class UpstreamImages {
     return asMirror(this.context, question, (meant) => this.#blob(meant, digest, purpose))
   }
 
-  /** Lists all tags that no rule blocks, in ASCII order. @throws PACKAGE_NOT_FOUND, UPSTREAM_FAILED */
+  /** Lists all tags that no rule blocks, and the own ones of a merged name, in ASCII order. @throws PACKAGE_NOT_FOUND, UPSTREAM_FAILED */
   tags(question: ImageQuestion): Promise<Found<{ readonly tags: readonly string[] }>> {
     return asMirror(this.context, question, (meant) => this.#tags(meant))
   }
@@ -74,7 +75,7 @@ export class UpstreamImages {
   referrers(
     question: ImageQuestion,
     subject: Digest,
-  ): Promise<Found<{ readonly referrers: readonly Referrer[] }>> {
+  ): Promise<Found<Pick<Place, 'merged'> & { readonly referrers: readonly Referrer[] }>> {
     return asMirror(this.context, question, (meant) => this.#referrers(meant, subject))
   }
 
@@ -87,6 +88,7 @@ export class UpstreamImages {
         ? await this.#manifests.resolve(question, reference.tag)
         : { ...reference, stale: false }
     const { place, read: cached } = await lookAtImage(this.context, question, (view, place) => {
+      refuseIfOwn(view, place, reference)
       refuseIfBarred(view, place, digest, 'tag' in reference ? reference.tag : undefined)
       return cachedIn(view, cachedImageKey(place.name, 'manifests', digest))
     })
@@ -103,6 +105,10 @@ export class UpstreamImages {
     const { blobs, ociClient, upstreamFetches, upstreamUses } = this.context
     const look = () =>
       lookAtImage(this.context, question, (view, place) => {
+        // A push skips each layer whose size it is told, and its manifest can only name own layers.
+        const mayBePush = purpose === 'size' && question.host === undefined
+        if (mayBePush && view.upstreams.unhiding(question.ref) === 'merged') throw servedBy(question.ref)
+        refuseIfOwn(view, place, { digest })
         refuseIfBarred(view, place, digest)
         const entryOf = (kind: 'blobs' | 'manifests') =>
           cachedIn(view, cachedImageKey(place.name, kind, digest))
@@ -157,36 +163,42 @@ export class UpstreamImages {
   }
 
   async #tags(question: ImageQuestion): ReturnType<UpstreamImages['tags']> {
-    const { place, read: pulled } = await lookAtImage(this.context, question, (view, { name }) =>
-      view.upstreams.imageTags(name),
-    )
-    const { index, name, rules, isPinned } = place
-    const outcome = await this.#upstreams.ask(place, pulled.length > 0, (asked, patience) =>
+    const { place, read } = await lookAtImage(this.context, question, async (view, place) => ({
+      pulled: await view.upstreams.imageTags(place.name),
+      own: await ownTags(view, place),
+    }))
+    const { pulled, own } = read
+    const { index, name, rules, isPinned, merged } = place
+    if (merged !== undefined && place.route.upstreams.length === 0) throw servedBy(merged)
+    const hasFallback = pulled.length + own.length > 0
+    const outcome = await this.#upstreams.ask(place, hasFallback, (asked, patience) =>
       this.#upstreams.tags(asked, patience),
     )
-    if ('failure' in outcome && pulled.length === 0) throw outcome.failure
+    if ('failure' in outcome && !hasFallback) throw outcome.failure
     const listed = 'failure' in outcome ? 'doubtful' : outcome.answer
     const keepsPulled = pulled.length > 0 && (listed === 'doubtful' || isPinned)
-    if (isAbsence(listed) && !keepsPulled) throw repositoryNotFound(question.ref)
+    if (isAbsence(listed) && !keepsPulled && !place.isUnhidden) throw repositoryNotFound(question.ref)
     const there = isAbsence(listed) ? [] : listed
     const found = keepsPulled ? [...new Set([...there, ...pulled])].sort() : there
-    return {
-      index,
-      name,
-      tags: rules.length === 0 ? found : found.filter((tag) => !ruleAgainstImage(rules, name, [tag])),
-    }
+    const tags = rules.length === 0 ? found : found.filter((tag) => !ruleAgainstImage(rules, name, [tag]))
+    if (merged === undefined) return { index, name, tags }
+    const { read: others } = await lookAtImage(this.context, question, (view) =>
+      tags.filter((tag) => !isOwnTag(view, merged, tag)),
+    )
+    return { index, name, tags: [...own.map(({ tag }) => tag), ...others].sort() }
   }
 
   async #referrers(question: ImageQuestion, subject: Digest): ReturnType<UpstreamImages['referrers']> {
     const { place, read: isCached } = await lookAtImage(this.context, question, (view, place) => {
+      refuseIfOwn(view, place, { digest: subject })
       refuseIfBarred(view, place, subject)
       return cachedIn(view, cachedImageKey(place.name, 'manifests', subject)) !== undefined
     })
-    const { index, name } = place
+    const { index, name, merged } = place
     const outcome = await this.#upstreams.ask(place, isCached, ({ upstream }, patience) =>
       outcomeOf(this.context.ociClient.referrers(upstream, remoteName(upstream, name), subject, patience)),
     )
-    if ('answer' in outcome) return { index, name, referrers: outcome.answer }
+    if ('answer' in outcome) return { index, name, merged, referrers: outcome.answer }
     if (!isCached) throw outcome.failure
     const { read: all } = await lookAtImage(this.context, question, (view) =>
       view.upstreams.versions({ protocol: 'oci', name }),
@@ -206,6 +218,6 @@ export class UpstreamImages {
         annotations: await content.run(STORED_CONTENT, IMAGE_READERS.listedAnnotations, bytes),
       })
     }
-    return { index, name, referrers }
+    return { index, name, merged, referrers }
   }
 }

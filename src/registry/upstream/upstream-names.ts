@@ -1,14 +1,18 @@
+import type { Upstream } from '../../access/upstream/upstream.js'
+import { cachedImageName, imageSpellings } from '../../access/upstream/upstream-image-names.js'
 import { isReserved, upstreamFor } from '../../access/upstream/upstream-names.js'
 import { MarketplaceError, unlessRefused } from '../../model/error.js'
 import { FORMATS, upstreamNameOf } from '../../model/format.js'
-import { toRepository } from '../../model/image-name.js'
+import { isRepository, type RepositoryRef, repositoryName, toRepository } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import type { PackageRef } from '../../model/package-id.js'
 import { parsePackageRef } from '../../model/package-id.js'
+import { qualifiedNameOf } from '../../model/typed-namespace.js'
 import { withoutLibrary } from '../../model/upstream-image.js'
 import {
   isOfPackage,
   type SharedName,
+  type ShownUnhiddenName,
   type UpstreamNamed,
   type UpstreamVersionId,
 } from '../../model/upstream-package.js'
@@ -41,10 +45,56 @@ function ownRefFor({ protocol, name }: Named): PackageRef | undefined {
 /** Whether a package or a repository of this registry has the name, even a hidden one. */
 export function isOwnName(view: StateView, of: UpstreamNamed): boolean {
   if (isOfPackage(of)) return ownPackageNamed(view, of) !== undefined
-  const { images } = view.unfiltered
-  return [of.name, withoutLibrary(of.name)].some(
-    (name) => images.in(toRepository(name)).repository() !== undefined,
-  )
+  return repositoriesNamed(view, of.name).some(({ exists, unhiding }) => exists && unhiding !== 'upstream')
+}
+
+/** A repository that an admin has given back to its upstream. It need not exist. */
+export interface UnhiddenRepository {
+  readonly ref: RepositoryRef
+  readonly unhiding: Unhiding
+}
+
+/** Returns undefined also if a repository with another spelling still hides the name. @param name in the cache */
+export function unhiddenRepository(view: StateView, name: string): UnhiddenRepository | undefined {
+  const all = repositoriesNamed(view, name)
+  if (all.some(({ exists, unhiding }) => exists && unhiding === undefined)) return undefined
+  const unhidden = all.flatMap(({ ref, unhiding }) => (unhiding === undefined ? [] : [{ ref, unhiding }]))
+  return unhidden.find(({ unhiding }) => unhiding === 'merged') ?? unhidden[0]
+}
+
+function repositoriesNamed({ unfiltered: { images, upstreams } }: StateView, name: string) {
+  return [...new Set([name, withoutLibrary(name)])].map((spelling) => {
+    const ref = toRepository(spelling)
+    const unhiding = upstreams.unhiding(ref)
+    // Only at Docker Hub is `acme/library/web` the same as `acme/web`.
+    const isMeant =
+      unhiding !== undefined && imageSpellings(upstreams.settings.upstreams, spelling).includes(name)
+    return {
+      ref,
+      exists: images.in(ref).repository() !== undefined,
+      unhiding: isMeant ? unhiding : undefined,
+    }
+  })
+}
+
+/** Returns the name under which the cache has what a package or a repository would hide. */
+function cachedNameOf(upstreams: readonly Upstream[], ref: PackageRef): UpstreamNamed {
+  if (isRepository(ref)) {
+    const name = repositoryName(ref)
+    return { protocol: 'oci', name: cachedImageName(upstreams, name) ?? name }
+  }
+  const { protocol, name } = upstreamNameOf(ref)
+  return { protocol, name: FORMATS[protocol].canonicalName(name) }
+}
+
+/** Lists the unhidden names that the caller may see. */
+export async function unhiddenNames(view: StateView): Promise<ShownUnhiddenName[]> {
+  const refs = await view.upstreams.unhiddenRefs()
+  return refs.flatMap((ref) => {
+    const unhiding = view.upstreams.unhiding(ref)
+    if (unhiding === undefined || !view.visibility.sees(ref)) return []
+    return [{ name: qualifiedNameOf(ref), isMerged: unhiding === 'merged' }]
+  })
 }
 
 /**
@@ -63,17 +113,19 @@ export async function sharedNames(view: StateView, packages: readonly string[]):
   const { upstreams, reserved } = view.upstreams.settings
   const found: SharedName[] = []
   for (const text of packages) {
-    const of = upstreamNameOf(parsePackageRef(text, 'packages'))
+    const ref = parsePackageRef(text, 'packages')
+    const inCache = cachedNameOf(upstreams, ref)
+    const of = isRepository(ref) ? inCache : upstreamNameOf(ref)
     const { protocol, name } = of
     const upstream = upstreamFor(upstreams, protocol, name)?.upstream
     if (upstream === undefined || view.upstreams.isRestricted(of)) continue
-    const cached = await view.upstreams.versions({ protocol, name: FORMATS[protocol].canonicalName(name) }, 1)
-    const unhiding = unhidingFor(view, of)
+    const cached = await view.upstreams.versions(inCache, 1)
+    const unhiding = isOfPackage(of) ? unhidingFor(view, of) : unhiddenRepository(view, name)?.unhiding
     found.push({
       package: text,
       name,
       upstream,
-      isOwn: ownPackageNamed(view, of) !== undefined,
+      isOwn: isOwnName(view, of),
       isReserved: unhiding === undefined && isReserved(reserved, of),
       isMerged: unhiding === 'merged',
       isCached: cached.length > 0,

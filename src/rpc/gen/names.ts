@@ -387,6 +387,7 @@ import type { TryPluginRequest as ggen_marketplace_v1_TryPluginRequest, TryPlugi
 import type { TryPluginResponse as ggen_marketplace_v1_TryPluginResponse, TryPluginResponse__Output as ggen_marketplace_v1_TryPluginResponse__Output } from './ggen/marketplace/v1/TryPluginResponse.js'
 import type { TryUpstreamRequest as ggen_marketplace_v1_TryUpstreamRequest, TryUpstreamRequest__Output as ggen_marketplace_v1_TryUpstreamRequest__Output } from './ggen/marketplace/v1/TryUpstreamRequest.js'
 import type { TryUpstreamResponse as ggen_marketplace_v1_TryUpstreamResponse, TryUpstreamResponse__Output as ggen_marketplace_v1_TryUpstreamResponse__Output } from './ggen/marketplace/v1/TryUpstreamResponse.js'
+import type { UnhiddenName as ggen_marketplace_v1_UnhiddenName, UnhiddenName__Output as ggen_marketplace_v1_UnhiddenName__Output } from './ggen/marketplace/v1/UnhiddenName.js'
 import type { UnyankRequest as ggen_marketplace_v1_UnyankRequest, UnyankRequest__Output as ggen_marketplace_v1_UnyankRequest__Output } from './ggen/marketplace/v1/UnyankRequest.js'
 import type { UnyankResponse as ggen_marketplace_v1_UnyankResponse, UnyankResponse__Output as ggen_marketplace_v1_UnyankResponse__Output } from './ggen/marketplace/v1/UnyankResponse.js'
 import type { UpdateMetadataRequest as ggen_marketplace_v1_UpdateMetadataRequest, UpdateMetadataRequest__Output as ggen_marketplace_v1_UpdateMetadataRequest__Output } from './ggen/marketplace/v1/UpdateMetadataRequest.js'
@@ -884,6 +885,7 @@ export interface Messages {
   'ggen.marketplace.v1.TryPluginResponse': { input: ggen_marketplace_v1_TryPluginResponse; output: ggen_marketplace_v1_TryPluginResponse__Output }
   'ggen.marketplace.v1.TryUpstreamRequest': { input: ggen_marketplace_v1_TryUpstreamRequest; output: ggen_marketplace_v1_TryUpstreamRequest__Output }
   'ggen.marketplace.v1.TryUpstreamResponse': { input: ggen_marketplace_v1_TryUpstreamResponse; output: ggen_marketplace_v1_TryUpstreamResponse__Output }
+  'ggen.marketplace.v1.UnhiddenName': { input: ggen_marketplace_v1_UnhiddenName; output: ggen_marketplace_v1_UnhiddenName__Output }
   'ggen.marketplace.v1.UnyankRequest': { input: ggen_marketplace_v1_UnyankRequest; output: ggen_marketplace_v1_UnyankRequest__Output }
   'ggen.marketplace.v1.UnyankResponse': { input: ggen_marketplace_v1_UnyankResponse; output: ggen_marketplace_v1_UnyankResponse__Output }
   'ggen.marketplace.v1.UpdateMetadataRequest': { input: ggen_marketplace_v1_UpdateMetadataRequest; output: ggen_marketplace_v1_UpdateMetadataRequest__Output }

@@ -20,6 +20,7 @@ import { checkQuota } from '../policy/quota.js'
 import type { StateReader } from '../stored-value.js'
 import { readBlobTakedown } from '../takedown/takedowns.js'
 import { checkNameIsOwn } from '../upstream/own-names.js'
+import { unhidingOf } from '../upstream/unhidden-names.js'
 import { hasBytes } from './blob-repositories.js'
 import {
   linkNotFound,
@@ -65,8 +66,8 @@ export function planImageChange(reader: StateReader, facts: AccessContext, reque
   if (!isScan(facts, rows, request))
     refuse(checkSigners(reader, facts, ref, [signer], readOwnership(reader, ref)))
   const isPush = change.action === 'linkBlob' || change.action === 'putManifest'
-  if (isPush && rows.repository() === undefined && !holdsCachedSboms(facts, ref))
-    refuse(checkNameIsOwn(reader, ref))
+  const ownsName = rows.repository() !== undefined && unhidingOf(reader, ref) !== 'upstream'
+  if (isPush && !ownsName && !holdsCachedSboms(facts, ref)) refuse(checkNameIsOwn(reader, ref))
   if (!isPush && facts.book.key(signer.keyId)?.token?.noDelete) throw mayNotDelete(signer)
   switch (change.action) {
     case 'linkBlob':

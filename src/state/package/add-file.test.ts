@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { access, changes, realKey } from '../../../test/state/access.js'
 import { NOON_MS, raise, register, requestId, sha256 } from '../../../test/state/history.js'
 import { packageChange, unpublish } from '../../../test/state/package-change.js'
-import { addFile } from '../../../test/state/release-file.js'
+import { addFile, fileMetadataCommands } from '../../../test/state/release-file.js'
 import { Replica } from '../../../test/state/replica.js'
 import { downloadsOf, setRule } from '../../../test/state/retention.js'
 import type { AccessChange } from '../../access/access-change.js'
@@ -11,6 +11,7 @@ import { LIMITS } from '../../model/limit.js'
 import type { NodeId } from '../../model/node-id.js'
 import { type Namespace, parsePackageId } from '../../model/package-id.js'
 import type { ReleaseFile } from '../../model/release-file.js'
+import { withIndexMetadata } from '../../model/release-file.js'
 import { keys } from '../key-layout.js'
 import { DAY_MS } from '../statistics/download-days.js'
 import { checkFile } from './files.js'
@@ -211,4 +212,28 @@ describe('a release with files', () => {
       expect(majors.filter((major) => held(`${major}a`, `${major}b`).every((is) => !is))).toEqual(purged)
     },
   )
+})
+
+describe('index metadata', () => {
+  test('a takedown removes that of its version', async () => {
+    const { replica } = await opened(6)
+    const stored = () =>
+      ['1.0.0', '2.0.0'].map((version) =>
+        replica.view().fileMetadata(parsePackageId(`nuget:demo@${version}`), 'nupkg'),
+      )
+    const counts = []
+    for (const command of Object.values(fileMetadataCommands())) {
+      await replica.apply(command)
+      counts.push(stored().filter(Boolean).length)
+    }
+    expect(counts).toEqual([1, 2, 1])
+    expect(stored()).toEqual(['{"tags":["é"]}', undefined])
+  })
+
+  test.each([5, 6])('a node proposes only what cluster version %i can store', (clusterVersion) => {
+    const command = addFile('nuget:demo@1.0.0', 'demo.1.0.0.nupkg')
+    const fields = withIndexMetadata(command.metadata.id, command.file as ReleaseFile, {}, clusterVersion)
+    expect(clusterVersionOf(encodeCommand({ ...command, ...fields }))).toBeLessThanOrEqual(clusterVersion)
+    expect(fields.fileMetadata).toBe(clusterVersion === 6 ? '{}' : undefined)
+  })
 })

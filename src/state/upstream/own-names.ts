@@ -31,7 +31,7 @@ export function checkNameIsOwn(reader: StateReader, ref: PackageRef): RefusedRes
     upstreamFor(upstreams, protocol, name) ??
     (isShort ? upstreamFor(upstreams, protocol, `library/${name}`) : undefined)
   if (upstream === undefined) return undefined
-  const unhiding = isRepository(ref) ? undefined : unhidingOf(reader, ref)
+  const unhiding = unhidingOf(reader, ref)
   if (unhiding === 'merged' || (unhiding === undefined && isReserved(reserved, { protocol, name })))
     return undefined
   return refused({

@@ -3,6 +3,7 @@ import { isRestricted } from '../../access/authority.js'
 import type { Digest } from '../../model/content-hash.js'
 import { FORMATS } from '../../model/format.js'
 import type { IndexAlias } from '../../model/index-alias.js'
+import { LIMITS } from '../../model/limit.js'
 import { hasFiles } from '../../model/name-prefix.js'
 import type { OldAddressPolicies } from '../../model/old-address.js'
 import type { PackageRef } from '../../model/package-id.js'
@@ -15,7 +16,7 @@ import type {
   UpstreamVersionId,
 } from '../../model/upstream-package.js'
 import { readAccessSettings } from '../access/state-access-store.js'
-import { keys, ranges } from '../key-layout.js'
+import { keys, ranges, unhiddenIn } from '../key-layout.js'
 import type { RangeReader } from '../range-reader.js'
 import { decodeBody, type StateReader } from '../stored-value.js'
 import { type CacheSettings, readCacheSettings, readUsesSinceDay } from './cache-settings.js'
@@ -40,7 +41,7 @@ import { readLastUses, readOldAddresses } from './old-addresses.js'
 import { isPinnedByLock, type PinnedLock, readPinnedLocks } from './pinned-locks.js'
 import { type Routing, readRouting } from './stored-routing.js'
 import type { Unhiding } from './unhidden-names.js'
-import { unhidingOf } from './unhidden-names.js'
+import { unhiddenRef, unhidingOf } from './unhidden-names.js'
 import { countUpstreams, readUpstreamSettings, type UpstreamSettings } from './upstream-settings.js'
 
 /** More than any package has. */
@@ -124,6 +125,13 @@ export class StoredUpstreams {
     // No upstream is asked for a restricted name, so only the own versions are left.
     const isOnlyOwn = found === 'merged' && isRestricted({ settings: readAccessSettings(this.reader) }, ref)
     return isOnlyOwn ? undefined : found
+  }
+
+  /** The names that an admin has given back to their upstreams, also those that were reserved since. */
+  async unhiddenRefs(): Promise<PackageRef[]> {
+    const range = { ...ranges.unhidden(), limit: LIMITS.listedUnhiddenNamesMax }
+    const folded = await this.ranges.list(range, unhiddenIn)
+    return folded.map((each) => unhiddenRef(this.reader, each))
   }
 
   /** Whether a name is in a restricted scope. No upstream is asked for it. */

@@ -1,14 +1,17 @@
 // The errors of this file are stored with their requests and hashed, so released texts never change.
 
 import type { NamePattern } from '../../access/upstream/upstream.js'
+import { imageSpellings } from '../../access/upstream/upstream-image-names.js'
 import { covers } from '../../access/upstream/upstream-names.js'
 import { MarketplaceError } from '../../model/error.js'
-import { FORMATS, upstreamNameOf } from '../../model/format.js'
+import { FORMATS, managerOf, upstreamNameOf } from '../../model/format.js'
+import { isRepository, repositoryName } from '../../model/image-name.js'
 import { isPath } from '../../model/name-prefix.js'
 import type { PackageRef } from '../../model/package-id.js'
-import { packageKey } from '../../model/package-id.js'
+import { packageKey, parsePackageRef } from '../../model/package-id.js'
 import { LISTINGS_CLUSTER_VERSION } from '../../model/upstream-package.js'
 import type { ApplyContext } from '../apply-context.js'
+import { RepositoryRows } from '../image/image-rows.js'
 import { keys } from '../key-layout.js'
 import { readPackage } from '../package/packages.js'
 import type { StateReader } from '../stored-value.js'
@@ -43,7 +46,8 @@ export function unhide(
   isMerged: boolean,
 ): boolean {
   const reservations = clusterVersion < LISTINGS_CLUSTER_VERSION ? [] : reservationsOf(writer, ref)
-  const own = readPackage(writer, ref)
+  const isImage = isRepository(ref) && clusterVersion >= LISTINGS_CLUSTER_VERSION
+  const own = isImage ? new RepositoryRows(writer, ref).repository() : readPackage(writer, ref)
   const before = readUnhidden(writer, ref)
   if (own === undefined && reservations.length === 0 && !isMerged && !before?.isMerged)
     throw new MarketplaceError({
@@ -66,6 +70,14 @@ export function unhide(
       .text(after.name)
   writer.put(keys.unhidden(ref), out.view())
   return true
+}
+
+/** Returns the name of an entry as it is spelled. @param folded the name in its key */
+export function unhiddenRef(reader: StateReader, folded: PackageRef): PackageRef {
+  if (isRepository(folded)) return folded
+  const name = readUnhidden(reader, folded)?.name
+  if (!name) return readPackage(reader, folded)?.ref ?? folded
+  return parsePackageRef(FORMATS[managerOf(folded)].qualifiedName(name))
 }
 
 function checkMergeable(ref: PackageRef, own: PackageRef): void {
@@ -91,11 +103,15 @@ function readUnhidden(reader: StateReader, ref: PackageRef): UnhiddenName | unde
 }
 
 function reservationsOf(reader: StateReader, ref: PackageRef): NamePattern[] {
-  const of = upstreamNameOf(ref)
-  return readUpstreamSettings(reader).reserved.filter((pattern) => covers(pattern, of))
+  const { upstreams, reserved } = readUpstreamSettings(reader)
+  const names = isRepository(ref)
+    ? imageSpellings(upstreams, repositoryName(ref)).map((name) => ({ protocol: 'oci' as const, name }))
+    : [upstreamNameOf(ref)]
+  return reserved.filter((pattern) => names.some((of) => covers(pattern, of)))
 }
 
 function spellingOf(ref: PackageRef): string {
+  if (isRepository(ref)) return repositoryName(ref)
   const { protocol, name } = upstreamNameOf(ref)
   return FORMATS[protocol].canonicalName(name)
 }

@@ -35,6 +35,7 @@ export function listRoutes(app: FastifyInstance, parts: GatewayParts): void {
     const { images } = parts.callerOf(request).client
     const tags = await listNames(request.query, reply, pathIn(ref, 'tags/list'), (after, limit) =>
       ownOrUpstream<Awaited<ReturnType<ReadNames>>>(parts, request, ref, {
+        isList: true,
         async own(meant) {
           const { entries, hasMore } = await images.listTags(meant, { ...parts.changes.demand, after, limit })
           return { entries: entries.map(({ tag }) => tag), hasMore }
@@ -75,13 +76,16 @@ export function listRoutes(app: FastifyInstance, parts: GatewayParts): void {
       hasMore: boolean
     }>(parts, request, ref, {
       own,
-      isEmpty: ({ manifests }) => manifests.length === 0,
+      isList: true,
       async upstream(images, of) {
-        const all = await images.referrers(of, subject)
-        return {
-          manifests: all.filter((each) => each.artifactType === (artifactType ?? each.artifactType)),
-          hasMore: false,
-        }
+        const { descriptors, merged } = await images.findReferrers(of, subject)
+        const wanted = descriptors.filter((each) => each.artifactType === (artifactType ?? each.artifactType))
+        if (merged === undefined) return { manifests: wanted, hasMore: false }
+        // Only the own side has pages. The upstream's referrers open the first one.
+        const page = await own(merged)
+        const ownDigests = new Set(page.manifests.map(({ digest }) => digest))
+        const others = last ? [] : wanted.filter(({ digest }) => !ownDigests.has(digest))
+        return { ...page, manifests: [...others, ...page.manifests] }
       },
     })
     if (manifests.length === 0) challengeAnonymous(request, parts)

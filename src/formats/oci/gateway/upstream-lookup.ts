@@ -15,8 +15,8 @@ interface Sides<T> {
   /** @param ref the repository that was asked for, or the one that stands in for it */
   readonly own: (ref: RepositoryRef) => Promise<T>
   readonly upstream: (images: UpstreamImageCalls, of: UpstreamRepository) => Promise<T>
-  /** Whether an answer of this registry says that it has nothing. */
-  readonly isEmpty?: (found: T) => boolean
+  /** A node knows whether a list has one side or two. It says at once if the name belongs to this registry alone. */
+  readonly isList?: true
 }
 
 /** Finds a part of an image here or at an upstream. Nodes never ask outside for a name that belongs here. */
@@ -24,7 +24,7 @@ export async function ownOrUpstream<T>(
   parts: Parts,
   request: FastifyRequest,
   ref: RepositoryRef,
-  { own, upstream, isEmpty }: Sides<T>,
+  { own, upstream, isList }: Sides<T>,
 ): Promise<T> {
   const { host, mayBeOwn } = mirroredHost(parts, request)
   const upstreamOr = (otherwise: (absence: MarketplaceError) => Promise<T>) =>
@@ -33,20 +33,19 @@ export async function ownOrUpstream<T>(
         // Nodes of earlier releases lack the methods.
         hasReason(error, 'PACKAGE_NOT_FOUND', 'UNSUPPORTED') ? otherwise(error) : Promise.reject(error),
     )
-  if (host !== undefined)
+  if (host !== undefined || isList)
     return upstreamOr(async ({ details: { mappedRepository } }) => {
       if (mappedRepository !== undefined) return own(toRepository(mappedRepository))
       // Whoever pushes `acme/web` here must not replace `ghcr.io/acme/web`.
-      if (!mayBeOwn) throw notMirrored(host, ref)
+      if (host !== undefined && !mayBeOwn) throw notMirrored(host, ref)
       return own(ref)
     })
-  return own(ref).then(
-    (found) => (isEmpty?.(found) ? upstreamOr(async () => found) : found),
-    (absence: unknown) => {
-      if (!hasReason(absence, 'PACKAGE_NOT_FOUND', 'VERSION_NOT_FOUND', 'BLOB_NOT_FOUND')) throw absence
-      return upstreamOr(() => Promise.reject(absence))
-    },
-  )
+  return own(ref).catch((absence: unknown) => {
+    if (!hasReason(absence, 'PACKAGE_NOT_FOUND', 'VERSION_NOT_FOUND', 'BLOB_NOT_FOUND')) throw absence
+    return upstreamOr(({ details: { mappedRepository } }) =>
+      mappedRepository === undefined ? Promise.reject(absence) : own(toRepository(mappedRepository)),
+    )
+  })
 }
 
 /** Finds a blob of an upstream's repository. A GET begins to fetch it. */

@@ -6,10 +6,12 @@ export interface ListUpstreamReferrersResponse {
   'index'?: (number | string | Long);
   'historyId'?: (string);
   'descriptors'?: (string)[];
+  'mergedRepository'?: (string);
 }
 
 export interface ListUpstreamReferrersResponse__Output {
   'index': (number);
   'historyId': (string);
   'descriptors': (string)[];
+  'mergedRepository': (string);
 }

@@ -5,6 +5,7 @@ import type { Long } from '@grpc/proto-loader';
 
 export interface ListUpstreamsRequest {
   'packages'?: (string)[];
+  'withUnhidden'?: (boolean);
   'historyId'?: (string);
   'minIndex'?: (number | string | Long);
   'consistency'?: (_ggen_marketplace_v1_Consistency);
@@ -12,6 +13,7 @@ export interface ListUpstreamsRequest {
 
 export interface ListUpstreamsRequest__Output {
   'packages': (string)[];
+  'withUnhidden': (boolean);
   'historyId': (string);
   'minIndex': (number);
   'consistency': (_ggen_marketplace_v1_Consistency__Output);

@@ -5,6 +5,7 @@ import type { UpstreamRule as _ggen_marketplace_v1_UpstreamRule, UpstreamRule__O
 import type { SharedName as _ggen_marketplace_v1_SharedName, SharedName__Output as _ggen_marketplace_v1_SharedName__Output } from '../../../ggen/marketplace/v1/SharedName.js';
 import type { UpstreamGroup as _ggen_marketplace_v1_UpstreamGroup, UpstreamGroup__Output as _ggen_marketplace_v1_UpstreamGroup__Output } from '../../../ggen/marketplace/v1/UpstreamGroup.js';
 import type { MappedHost as _ggen_marketplace_v1_MappedHost, MappedHost__Output as _ggen_marketplace_v1_MappedHost__Output } from '../../../ggen/marketplace/v1/MappedHost.js';
+import type { UnhiddenName as _ggen_marketplace_v1_UnhiddenName, UnhiddenName__Output as _ggen_marketplace_v1_UnhiddenName__Output } from '../../../ggen/marketplace/v1/UnhiddenName.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ListUpstreamsResponse {
@@ -17,6 +18,7 @@ export interface ListUpstreamsResponse {
   'sharedNames'?: (_ggen_marketplace_v1_SharedName)[];
   'groups'?: (_ggen_marketplace_v1_UpstreamGroup)[];
   'mappedHosts'?: (_ggen_marketplace_v1_MappedHost)[];
+  'unhidden'?: (_ggen_marketplace_v1_UnhiddenName)[];
 }
 
 export interface ListUpstreamsResponse__Output {
@@ -29,4 +31,5 @@ export interface ListUpstreamsResponse__Output {
   'sharedNames': (_ggen_marketplace_v1_SharedName__Output)[];
   'groups': (_ggen_marketplace_v1_UpstreamGroup__Output)[];
   'mappedHosts': (_ggen_marketplace_v1_MappedHost__Output)[];
+  'unhidden': (_ggen_marketplace_v1_UnhiddenName__Output)[];
 }
