@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { nativePage } from '../../console/upstream/upstream-formats.js'
 import type { PackageManager } from '../../src/model/format.js'
 import { UPSTREAM_LIMITS } from '../../src/upstream/upstream-client.js'
@@ -11,21 +11,27 @@ import { sampleOf } from '../access-model/formats.js'
 import type { ProbeContext } from '../access-model/probe.js'
 import { requestOf } from '../access-model/requests.js'
 import { WRITE_PROBES } from '../access-model/write-probes.js'
+import { ConsoleSite } from '../console/console-site.js'
 import { AdminSite } from './admin-site.js'
 import { FaultyUpstream } from './faulty-upstream.js'
 import { FORMATS } from './upstream-formats.js'
 
 let site: AdminSite
+let pages: ConsoleSite
 let token = ''
+
+const readPage = async (path: string) => (await fetch(`${pages.gateway.publicUrl}${path}`)).text()
 
 beforeAll(async () => {
   vi.spyOn(DOCUMENT_LIMITS, 'freshMs', 'get').mockReturnValue(0 as never)
   vi.spyOn(UPSTREAM_LIMITS, 'backoffFirstMs', 'get').mockReturnValue(2 as never)
   site = await AdminSite.start()
+  pages = await ConsoleSite.start(site.cluster.endpoints)
   token = (await site.command('token create uploads --role publisher')).token
 })
 
 afterAll(async () => {
+  await pages?.[Symbol.asyncDispose]()
   await site?.[Symbol.asyncDispose]()
   vi.restoreAllMocks()
 })
@@ -35,7 +41,7 @@ describe.each(FORMATS.filter(({ canMerge }) => canMerge))('$protocol', (format) 
   const upstream = new FaultyUpstream(format)
   const typed = (word: string) => `${protocol}:${nameOf(word)}`
   const offer = (word: string, version: string) =>
-    upstream.publish(word, version, Buffer.from(`public ${version}`))
+    upstream.publish(word, version, Buffer.from(`public ${typed(word)} ${version}`))
 
   /** Publishes `1.7.NUMBER`. @returns the hash of its file, or the refusal */
   async function publish(word: string, number: number): Promise<string> {
@@ -124,13 +130,15 @@ describe.each(FORMATS.filter(({ canMerge }) => canMerge))('$protocol', (format) 
     await site.command(`upstream unhide ${typed('shown')} --merge`)
     await publish('shown', 1)
     await download('shown', '2.0.0')
+    await site.command('access mode open')
+    onTestFinished(async () => void (await site.command('access mode private')))
     const page = nativePage({ protocol: protocol as PackageManager, name: nameOf('shown') })
-    expect(await site.said(page)).toContain('Merged name')
-    const table = /<tbody>.*<\/tbody>/s.exec(await site.said(`${page}/versions`))?.[0] ?? ''
+    await expect.poll(() => readPage(page)).toContain('Merged name')
+    const table = /<tbody>.*<\/tbody>/s.exec(await readPage(`${page}/versions`))?.[0] ?? ''
     expect(table).toMatch(/2\.0\.0.*public-.*1\.7\.1.*this registry/s)
     const [ofPublic = '', ofOwn = ''] = [...table.matchAll(/href="([^"]*)"/g)].map(([, path]) => path)
-    expect(await site.said(ofPublic)).toContain(`href="${ofPublic}/dependencies"`)
-    expect(await site.said(ofOwn)).toContain('Merged name')
+    expect(await readPage(ofPublic)).toContain(`href="${ofPublic}/dependencies"`)
+    expect(await readPage(ofOwn)).toContain('Merged name')
     expect((await site.run(`info ${typed('shown')}`, { json: false })).err).toContain('upstream show')
     expect((await site.command('upstream list')).unhidden).toContainEqual({
       name: typed('shown'),
