@@ -1,7 +1,7 @@
 # Everything installs and builds what it needs first. `make help` lists the targets.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help start reference check build native cluster stop demo examples test test-unit test-long fuzz fuzz-content pages verify simulate access-model mutants check-history bench profile clean reset lint kill-test rolling-restart rolling-upgrade rolling-tls grow-and-shrink clients settings issuers python maven go nuget inventory leave images upstream tools image chart kubernetes chaos mirrors pods power-cut monitoring transparency moving backends release first-hour proxies compose
+.PHONY: help start reference check build native cluster stop demo examples test test-unit test-long fuzz fuzz-content pages verify simulate access-model mutants check-history bench profile clean reset lint kill-test rolling-restart rolling-upgrade rolling-tls grow-and-shrink clients settings issuers python maven nexus go nuget inventory leave images upstream tools image chart kubernetes chaos mirrors pods power-cut monitoring transparency moving backends release first-hour proxies compose
 
 SEEDS ?= 100
 SEED_FROM ?= 1
@@ -173,6 +173,9 @@ python: build .build/.stamp ## pip, uv, twine, poetry and pdm while the leader i
 
 maven: build .build/.stamp ## Maven 3.8, 3.9 and 4, Gradle and sbt, also while the leader is killed; a real project through the cache; [QUICK=1]: without that; [PARTS=tools]; needs a JDK, gradle and sbt
 	@node test/maven/main.mjs $(if $(QUICK),--quick) $(PARTS)
+
+nexus: build .build/.stamp ## random Maven upstreams offer the same here as in a group of a real Nexus; needs Java 17 and unzip
+	@node test/maven/nexus.mjs
 
 go: build .build/.stamp ## Go behind TLS: the hashes of 200 real modules, the checksum database, killed leaders; [QUICK=1]: ten modules; [CHECKOUTS=folder]; needs Go and git
 	@node test/go/main.mjs $(if $(QUICK),--quick) $(if $(CHECKOUTS),--checkouts $(CHECKOUTS))

@@ -357,6 +357,14 @@ export const CHECKS: readonly Check[] = [
     guards: ['src/formats/maven', 'test/maven'],
   },
   {
+    name: 'nexus',
+    proves: 'random Maven upstreams offer the same files and versions as in a group of a real Nexus',
+    command: 'make nexus',
+    needs: ['java-17', 'unzip', 'ip', 'network'],
+    seconds: 150,
+    guards: ['src/formats/maven', 'src/registry/upstream', 'test/maven'],
+  },
+  {
     name: 'go',
     proves:
       'published Go modules have their real hashes, and Go builds through the cache with the checksum database',

@@ -47,6 +47,7 @@ const NEEDS = {
   haproxy: program('haproxy'),
   ip: program('ip', 'iproute2'),
   iptables: program('iptables'),
+  'java-17': { probe: 'java --version | grep "^openjdk 17"', packages: ['openjdk-17-jre-headless'] },
   jq: program('jq'),
   lsof: program('lsof'),
   maven: { probe: 'type mvn java', packages: ['maven', 'default-jre-headless'] },
@@ -58,6 +59,7 @@ const NEEDS = {
   xfs: program('mkfs.xfs', 'xfsprogs'),
   actionlint: fromConda('actionlint'),
   compose: { ...fromConda('compose'), probe: 'type micromamba || docker compose version' },
+  unzip: program('unzip'),
   'build-tools': {
     probe: 'type micromamba javac',
     packages: ['default-jdk-headless'],
