@@ -1,4 +1,4 @@
-import { crc32, inflateRawSync } from 'node:zlib'
+import { constants, crc32, inflateRawSync } from 'node:zlib'
 import { quoted } from '../model/quoted.js'
 import type { StoredFile } from './stored-file.js'
 
@@ -199,7 +199,9 @@ function agrees(header: Buffer, rest: Buffer, entry: ZipEntry): boolean {
 /** Unpacks a deflate stream, and stops as soon as it is too long. */
 export function inflated(packed: Uint8Array, bytesMax: number): Unzipped {
   try {
-    return { bytes: inflateRawSync(packed, { maxOutputLength: Math.max(bytesMax, 1) }) }
+    // With one chunk, the result needs no second copy. Deflate unpacks to at most 1,032 times its size.
+    const chunkSize = Math.min(bytesMax, 1_032 * packed.length) + constants.Z_MIN_CHUNK
+    return { bytes: inflateRawSync(packed, { maxOutputLength: Math.max(bytesMax, 1), chunkSize }) }
   } catch (error) {
     const isTooLong = (error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE'
     return {

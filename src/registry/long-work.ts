@@ -27,9 +27,10 @@ export class LongWork {
     private readonly what: string,
     private readonly allMs: number,
     { deadlineMs = allMs, signal }: CallOptions,
+    private readonly sliceMs = SLICE_MS_MAX,
   ) {
     const nowMs = clock.monotonicMs()
-    this.#sliceEndMs = nowMs + SLICE_MS_MAX
+    this.#sliceEndMs = nowMs + this.sliceMs
     this.#endMs = nowMs + Math.min(allMs, deadlineMs)
     this.#signal = signal
   }
@@ -44,14 +45,19 @@ export class LongWork {
     return this.clock.monotonicMs() < this.#sliceEndMs ? undefined : this.#breathe()
   }
 
-  /** Collects what an iterator computes on demand. @throws as {@link step} */
-  async collect<T>(items: Iterable<T>): Promise<T[]> {
-    const all: T[] = []
+  /** Takes one step for each item. @throws as {@link step} */
+  async forEach<T>(items: Iterable<T>, visit: (item: T) => unknown): Promise<void> {
     for (const item of items) {
-      all.push(item)
+      visit(item)
       const pausing = this.step()
       if (pausing !== undefined) await pausing
     }
+  }
+
+  /** Collects what an iterator computes on demand. @throws as {@link step} */
+  async collect<T>(items: Iterable<T>): Promise<T[]> {
+    const all: T[] = []
+    await this.forEach(items, (item) => all.push(item))
     return all
   }
 
@@ -69,7 +75,7 @@ export class LongWork {
     if (this.#signal?.aborted) throw cancelled()
     const nowMs = this.clock.monotonicMs()
     if (nowMs >= this.#endMs) throw tooLong(this.what, this.allMs)
-    this.#sliceEndMs = nowMs + SLICE_MS_MAX
+    this.#sliceEndMs = nowMs + this.sliceMs
   }
 }
 

@@ -3,6 +3,7 @@ import { blobOf } from '../../../test/integration/image-fixture.js'
 import { cycloneDxOf } from '../../../test/integration/sbom-fixture.js'
 import { newPool } from '../../../test/workers/new-pool.js'
 import { SBOM_LIMITS } from '../../formats/oci/archive/sbom.js'
+import { nodeClock } from '../../runtime/node-clock.js'
 import { once } from '../../runtime/streams.js'
 import { type ComponentListParts, ComponentLists, INVENTORY_LIMITS } from './component-lists.js'
 
@@ -15,7 +16,12 @@ function newLists(limits: object) {
     read: async (digest: string) => ({ body: once(stored.get(digest) as Buffer) }),
   } as unknown as ComponentListParts['blobs']
   const content = newPool()
-  const lists = new ComponentLists({ blobs, content, limits: { ...INVENTORY_LIMITS, ...limits } })
+  const lists = new ComponentLists({
+    blobs,
+    clock: nodeClock,
+    content,
+    limits: { ...INVENTORY_LIMITS, ...limits },
+  })
   const read = (names: string[], share = publisherOf('acme'), padding = '') => {
     const { sha256, bytes } = blobOf(
       JSON.stringify(cycloneDxOf(names.map((name) => `pkg:npm/${name}@1.0.0`))) + padding,
@@ -33,7 +39,7 @@ test.each([{ componentsMax: 2 }, { entriesMax: 3 }, { componentCharactersMax: 30
     const { lists, read } = made
     await read(['a', 'b'])
     expect((await read(['c', 'd'])).problem).toMatch(/does not fit/)
-    lists.keepOnly(new Set())
+    await lists.keepOnly(new Set())
     expect((await read(['c', 'd'])).components).toHaveLength(2)
   },
 )

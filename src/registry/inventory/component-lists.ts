@@ -1,9 +1,10 @@
-import { readSbom, SBOM_LIMITS, SBOM_READERS, type SbomContent } from '../../formats/oci/archive/sbom.js'
+import { SBOM_LIMITS, SBOM_READERS, type SbomContent } from '../../formats/oci/archive/sbom.js'
 import type { Digest } from '../../model/content-hash.js'
 import { hasReason } from '../../model/error.js'
 import { type Component, readPackageUrl } from '../../model/package-url.js'
 import type { RegistryContext } from '../context.js'
 import { readWhole } from '../image/manifest-bytes.js'
+import { LongWork } from '../long-work.js'
 import { type Share, toEvict } from './memory-shares.js'
 
 /** What one node keeps in memory, of all SBOMs together. */
@@ -14,9 +15,6 @@ export const INVENTORY_LIMITS = {
   /** Entries of all lists. */
   entriesMax: 20_000_000,
 } as const
-
-/** A smaller SBOM is read on the main thread. */
-const WORKER_BYTES_MIN = 256 * 1024
 
 /** The components of one SBOM. If it is evicted, it loses them and gets a problem. */
 export interface ComponentList {
@@ -31,9 +29,12 @@ interface HeldList extends ComponentList {
   cost: number
 }
 
+/** Nobody waits for most of this work, so calls wait for it as little as they can. */
+const BACKGROUND_SLICE_MS = 0.5
+
 const NO_ROOM = 'does not fit into the memory that a node has for all SBOMs'
 
-export interface ComponentListParts extends Pick<RegistryContext, 'blobs' | 'content'> {
+export interface ComponentListParts extends Pick<RegistryContext, 'blobs' | 'clock' | 'content'> {
   readonly limits?: Record<keyof typeof INVENTORY_LIMITS, number>
 }
 
@@ -59,35 +60,47 @@ export class ComponentLists {
       return unread(`has ${blob.sizeBytes} bytes, the limit is ${SBOM_LIMITS.bytesMax}`)
     const known = this.#cached(blob.digest, share)
     if (known !== undefined) return known
-    const read = this.#reading.then(() => this.#cached(blob.digest, share) ?? this.#read(blob.digest, share))
-    this.#reading = read.catch(() => {})
-    return read
+    return this.#inTurn(
+      async (work) => this.#cached(blob.digest, share) ?? this.#read(blob.digest, share, work),
+    )
   }
 
   /** Drops the other lists, and the components that only those have. */
-  keepOnly(wanted: ReadonlySet<ComponentList>): void {
+  keepOnly(wanted: ReadonlySet<ComponentList>): Promise<void> {
+    return this.#inTurn((work) => this.#keepOnly(wanted, work))
+  }
+
+  /** A change pauses for other calls, so no other one may begin meanwhile. */
+  #inTurn<T>(change: (work: LongWork) => Promise<T>): Promise<T> {
+    const work = () =>
+      new LongWork(this.parts.clock, 'reading an SBOM', Number.POSITIVE_INFINITY, {}, BACKGROUND_SLICE_MS)
+    const done = this.#reading.then(() => change(work()))
+    this.#reading = done.catch(() => {})
+    return done
+  }
+
+  async #keepOnly(wanted: ReadonlySet<ComponentList>, work: LongWork): Promise<void> {
     const kept = [...this.#lists].filter(([, list]) => wanted.has(list))
     if (kept.length === this.#lists.size) return
     const unclaimed = new Map<Component, string>()
-    for (const [url, component] of this.#components) unclaimed.set(component, url)
+    await work.forEach(this.#components, ([url, component]) => unclaimed.set(component, url))
     this.#lists = new Map(kept)
-    this.#components = new Map()
     this.#characters = 0
     this.#entries = 0
     for (const [, list] of kept) {
       // A component counts for the first list that has it.
       const added: string[] = []
-      for (const component of list.components) {
+      await work.forEach(list.components, (component) => {
         const url = unclaimed.get(component)
-        if (url === undefined) continue
+        if (url === undefined) return
         unclaimed.delete(component)
-        this.#components.set(url, component)
         added.push(url)
-      }
+      })
       this.#characters += lengthOf(added)
       this.#entries += list.components.length
       list.cost = this.#costOf(list.components.length, added)
     }
+    await work.forEach(unclaimed.values(), (url) => this.#components.delete(url))
   }
 
   #cached(digest: Digest, share: Share): ComponentList | undefined {
@@ -97,39 +110,37 @@ export class ComponentLists {
     return list
   }
 
-  async #read(digest: Digest, share: Share): Promise<ComponentList> {
+  async #read(digest: Digest, share: Share, work: LongWork): Promise<ComponentList> {
     const content = await this.#parse(await readWhole(this.parts, digest), share)
     const urls = 'packageUrls' in content ? content.packageUrls : []
+    const cost = await this.#makeRoom(urls, share, work)
     // That is not remembered, because there may be room later.
-    if (!this.#makeRoom(urls, share)) return unread(NO_ROOM)
-    const cost = this.#costOf(urls.length, this.#unknown(urls))
-    const read = 'problem' in content ? unread(content.problem) : this.#listOf(urls)
+    if (cost === undefined) return unread(NO_ROOM)
+    const read = 'problem' in content ? unread(content.problem) : await this.#listOf(urls, work)
     const list = { ...read, share, cost }
     this.#lists.set(digest, list)
     return list
   }
 
-  /** Evicts what has to give way. Returns whether the components fit then. */
-  #makeRoom(urls: readonly string[], share: Share): boolean {
-    while (!this.#hasRoomFor(urls)) {
+  /** Evicts what has to give way. @returns the cost of the new list; undefined if it does not fit */
+  async #makeRoom(urls: readonly string[], share: Share, work: LongWork): Promise<number | undefined> {
+    for (;;) {
+      const added: string[] = []
+      await work.forEach(urls, (url) => this.#components.has(url) || added.push(url))
+      const cost = this.#costOf(urls.length, added)
+      if (this.#hasRoomFor(urls, added)) return cost
       const held = [...this.#lists.values()]
-      const cost = this.#costOf(urls.length, this.#unknown(urls))
       const evicted = new Set(
         toEvict(
           held.filter((each) => each.cost > 0),
           { share, cost },
         ),
       )
-      if (evicted.size === 0) return false
+      if (evicted.size === 0) return undefined
       // Images still refer to these lists. They must let go of the components, and say why they have none.
       for (const list of evicted) Object.assign(list, unread(NO_ROOM))
-      this.keepOnly(new Set(held.filter((each) => !evicted.has(each))))
+      await this.#keepOnly(new Set(held.filter((each) => !evicted.has(each))), work)
     }
-    return true
-  }
-
-  #unknown(urls: readonly string[]): string[] {
-    return urls.filter((url) => !this.#components.has(url))
   }
 
   /** Returns the largest part of a limit that a list takes. @param added the package URLs that no other list has brought */
@@ -144,8 +155,6 @@ export class ComponentLists {
 
   /** @throws OVERLOADED */
   async #parse(bytes: Uint8Array, { namespace = '' }: Share): Promise<SbomContent> {
-    const isGzip = bytes[0] === 0x1f
-    if (bytes.length < WORKER_BYTES_MIN && !isGzip) return readSbom(bytes, SBOM_LIMITS)
     try {
       return await this.parts.content.run(`@${namespace}`, SBOM_READERS.readSbom, bytes, SBOM_LIMITS)
     } catch (error) {
@@ -155,9 +164,8 @@ export class ComponentLists {
     }
   }
 
-  #hasRoomFor(urls: readonly string[]): boolean {
+  #hasRoomFor(urls: readonly string[], added: readonly string[]): boolean {
     const { limits = INVENTORY_LIMITS } = this.parts
-    const added = this.#unknown(urls)
     return (
       this.#entries + urls.length <= limits.entriesMax &&
       this.#components.size + added.length <= limits.componentsMax &&
@@ -165,8 +173,9 @@ export class ComponentLists {
     )
   }
 
-  #listOf(urls: readonly string[]): ComponentList {
-    const found = urls.map((url) => this.#components.get(url) ?? this.#add(url))
+  async #listOf(urls: readonly string[], work: LongWork): Promise<ComponentList> {
+    const found: (Component | undefined)[] = []
+    await work.forEach(urls, (url) => found.push(this.#components.get(url) ?? this.#add(url)))
     // A list that grew has spare room, and its copy has none.
     const components = found.filter((each) => each !== undefined).slice()
     this.#entries += components.length

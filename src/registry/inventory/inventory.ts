@@ -259,7 +259,7 @@ export class Inventory implements AsyncDisposable {
         for (const { list } of [...images.flatMap((image) => image.sboms), ...[...sboms.values()].flat()])
           lists.add(list)
     }
-    if (this.#queued.size === 0) this.#lists.keepOnly(lists)
+    if (this.#queued.size === 0) await this.#lists.keepOnly(lists)
   }
 
   #note(error: unknown): undefined {

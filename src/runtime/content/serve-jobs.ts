@@ -13,6 +13,9 @@ import {
   type ToWorker,
 } from './worker-message.js'
 
+/** A worker that has grown by this much collects its garbage between two jobs. */
+const GARBAGE_BYTES_MAX = 16 * 1024 * 1024
+
 /** Whoever waits for a chunk, by the number of its range. */
 const pulls = new Map<number, (chunk: Uint8Array | undefined) => void>()
 let rangeCount = 0
@@ -26,12 +29,19 @@ export async function serveJobs(readers: readonly ContentReader[], watchdogFile:
   await once(watchdog, 'message')
   watchdog.unref()
 
+  let collectedBytes = process.memoryUsage.rss()
   process.on('message', async (message: ToWorker) => {
     if (message.type === 'chunk') return pulls.get(message.range)?.(message.chunk)
+    const startBytes = process.memoryUsage.rss()
     watchdog.postMessage(ceilingFor(message.budget))
     const outcome = await outcomeOf(readers, message)
     watchdog.postMessage(undefined)
-    send({ type: 'done', outcome, residentBytes: process.memoryUsage.rss() })
+    const residentBytes = process.memoryUsage.rss()
+    send({ type: 'done', outcome, residentBytes })
+    collectedBytes = Math.min(collectedBytes, startBytes)
+    if (residentBytes - collectedBytes < GARBAGE_BYTES_MAX) return
+    globalThis.gc?.()
+    collectedBytes = process.memoryUsage.rss()
   })
   send({ type: 'ready' })
 }

@@ -18,7 +18,12 @@ const NICENESS = 5
 /** A worker that has more after a job is ended, which returns its memory at once. */
 const REUSED_BYTES_MAX = 256 * MIB
 /** V8 collects garbage early, because that counts against the budget too. */
-const NODE_FLAGS = [`--max-old-space-size=${MEMORY_BYTES_MAX / MIB}`, '--heap-growing-percent=100']
+const NODE_FLAGS = [
+  `--max-old-space-size=${MEMORY_BYTES_MAX / MIB}`,
+  '--heap-growing-percent=100',
+  '--max-semi-space-size=4',
+  '--expose-gc',
+]
 /** V8 ends a process with these if its heap is full, or an array is too long. */
 const OUT_OF_MEMORY: readonly (string | null)[] = ['SIGABRT', 'SIGTRAP', 'SIGILL']
 
@@ -54,7 +59,11 @@ export class WorkerProcess implements AsyncDisposable {
     const child = fork(file, {
       execArgv: NODE_FLAGS,
       // It needs no secret of the parent, and nothing that is preloaded there. Only the system may need a path to start Node.js.
-      env: { LD_LIBRARY_PATH: process.env.LD_LIBRARY_PATH, MALLOC_ARENA_MAX: '2' },
+      env: {
+        LD_LIBRARY_PATH: process.env.LD_LIBRARY_PATH,
+        MALLOC_ARENA_MAX: '2',
+        MALLOC_MMAP_THRESHOLD_: String(MIB),
+      },
       serialization: 'advanced',
       stdio: ['ignore', 'pipe', 'ignore', 'ipc'],
     })

@@ -20,6 +20,15 @@ const LINE_LENGTH_MAX = 2_048
 /** How much of a `go.mod` is read. Go allows 16 MiB, which fit into a zip of 16 KiB. The rest is served, but not described. */
 export const GO_MOD_LIMITS = { linesMax: 20_000, lengthMax: 1024 * 1024 } as const
 
+/** Decodes no more than {@link readGoMod} looks at. A character has at most three bytes for each of its units. */
+export function decodeGoMod(bytes: Uint8Array): string {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString(
+    'utf8',
+    0,
+    3 * (GO_MOD_LIMITS.lengthMax + 1),
+  )
+}
+
 export function readGoMod(text: string): GoMod {
   const first = new Map<string, string | undefined>()
   const requirements: Requirement[] = []

@@ -10,7 +10,7 @@ import { quoted } from '../../../model/quoted.js'
 import { fileName, GO } from '../model/go-format.js'
 import { INDIRECT, isCanonical, isIncompatible, majorProblem } from '../model/go-versions.js'
 import { modulePathProblem } from '../model/module-path.js'
-import { type GoMod, readGoMod } from './go-mod.js'
+import { decodeGoMod, type GoMod, readGoMod } from './go-mod.js'
 import { entriesProblem, GO_MOD, MODULE_LIMITS } from './module-files.js'
 
 /** Those beyond it are not shown. */
@@ -18,6 +18,8 @@ const DEPENDENCIES_MAX = 800
 /** Of the readme and of each license. A larger one is not read. */
 const TEXT_BYTES_MAX = 1024 * 1024
 const LICENSES_MAX = 8
+/** Checking one element of a path costs about as much as parsing so many bytes. */
+const PATH_ELEMENT_BYTES = 32
 /** Of the directory of an upstream's zip. It has room for about half a million files. */
 const DOWNLOAD_LIST_BYTES_MAX = 128 * 1024 * 1024
 
@@ -39,7 +41,7 @@ export async function inspectModule(name: string, file: StoredFile, id: PackageI
   const { prefix, goMod, license, readme: text } = await readModuleZip(file)
   if (prefix !== `${path}@${id.version}/`)
     throw mismatch(`the zip of ${path}@${id.version} has its files in ${quoted(prefix)}`)
-  const goModText = goMod && Buffer.from(goMod).toString()
+  const goModText = goMod && decodeGoMod(goMod)
   if (goModText?.startsWith('\ufeff'))
     throw new MarketplaceError({
       reason: 'ARCHIVE_INVALID',
@@ -105,6 +107,7 @@ export function readModuleZip(file: StoredFile): Promise<ModuleZip> {
         sizeBytes: bytes,
         isFolder: name.endsWith('/'),
       }))
+    for (const { path } of inside) file.countUnpacked?.(path.split('/').length * PATH_ELEMENT_BYTES)
     const problem = entriesProblem(inside)
     if (problem !== undefined) throw invalid(problem)
     await zip.checkLayout(entries)

@@ -2,7 +2,7 @@ import { readRange } from '../../../archive/zip-file.js'
 import { MarketplaceError, undefinedOn } from '../../../model/error.js'
 import type { StoredFile } from '../../../runtime/content/content-reader.js'
 import type { Inspection } from '../../../upstream/upstream-adapter.js'
-import { readGoMod } from '../archive/go-mod.js'
+import { decodeGoMod, readGoMod } from '../archive/go-mod.js'
 import { dependenciesOf, downloadProblem, readModuleZip } from '../archive/module-zip.js'
 import { GO } from '../model/go-format.js'
 import { unescaped } from '../model/module-path.js'
@@ -14,7 +14,7 @@ export async function inspectCachedModule(
 ): Promise<Inspection> {
   const withFacts = (facts: object) => JSON.stringify({ ...JSON.parse(manifest), ...facts })
   const requiresIn = (goMod: Uint8Array | undefined) =>
-    dependenciesOf(readGoMod(Buffer.from(goMod ?? []).toString())).map((each) => [
+    dependenciesOf(readGoMod(decodeGoMod(goMod ?? new Uint8Array()))).map((each) => [
       GO.nativeName(each),
       each.originalRequirement,
     ])
@@ -45,5 +45,5 @@ async function checkDownload(file: StoredFile, path: string): Promise<void> {
 
 /** Go refuses a dependency whose `go.mod` names no module. */
 export function namesModule(goMod: Uint8Array): boolean {
-  return readGoMod(Buffer.from(goMod).toString()).module !== undefined
+  return readGoMod(decodeGoMod(goMod)).module !== undefined
 }

@@ -5,6 +5,9 @@ import { readRange } from '../../../archive/zip-file.js'
 import { MarketplaceError } from '../../../model/error.js'
 import { licenseOf } from './pom-license.js'
 
+/** A byte of a POM costs several times as much as one of JSON, so only a smaller one is read on the main thread. */
+const POM_BYTE_WEIGHT = 8
+
 export const POM_LIMITS = {
   bytesMax: 4 * 1024 * 1024,
   /** Of one value, after properties have replaced their names. A longer one is cut. */
@@ -59,6 +62,7 @@ export async function readPom(name: string, file: StoredFile): Promise<Pom> {
       message: `${name} has ${file.sizeBytes} bytes, the limit for a POM is ${POM_LIMITS.bytesMax}`,
       help: 'move a part of it into a parent or a BOM',
     })
+  file.countUnpacked?.(file.sizeBytes * POM_BYTE_WEIGHT)
   const bytes = await readRange(file, 0, file.sizeBytes)
   try {
     // Maven reads a POM with blanks before its declaration.

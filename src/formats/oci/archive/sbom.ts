@@ -1,7 +1,7 @@
 import { gunzipSync } from 'node:zlib'
 import type { JsonLimits } from '../../../model/json-limits.js'
 import { exceededJsonLimit } from '../../../model/json-limits.js'
-import { defineReaders } from '../../../runtime/content/content-reader.js'
+import { countExpanded, defineDocumentReaders } from '../../../runtime/content/expansion.js'
 import type { Descriptor, ParsedManifest } from './image-manifest.js'
 
 export const SBOM_LIMITS = {
@@ -133,6 +133,8 @@ export function readSbom(
 
   function unpack(): Uint8Array {
     if (stored[0] !== 0x1f || stored[1] !== 0x8b) return stored
+    // Only a worker unpacks an SBOM.
+    countExpanded(limits.bytesMax)
     try {
       return gunzipSync(stored, { maxOutputLength: limits.bytesMax })
     } catch {
@@ -153,4 +155,4 @@ export function readSbom(
   }
 }
 
-export const SBOM_READERS = defineReaders({ readSbom })
+export const SBOM_READERS = defineDocumentReaders({ readSbom })
