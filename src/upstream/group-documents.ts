@@ -93,9 +93,12 @@ async function listAll(
   const found: (Document & Supply)[] = []
   let absence: Absence = { kind: 'absent' }
   let failure: unknown
-  for (const upstream of question.route.upstreams) {
-    const hasFallback = found.length > 0 || options?.hasFallback === true
-    const answer = await documents.find(upstream, question.name, { ...options, hasFallback })
+  const asked = question.route.upstreams.map((upstream, at) => {
+    const hasFallback = at > 0 || options?.hasFallback === true
+    return { upstream, answering: documents.find(upstream, question.name, { ...options, hasFallback }) }
+  })
+  for (const { upstream, answering } of asked) {
+    const answer = await answering
     if (answer.kind === 'document') found.push({ ...answer, upstream })
     else if (answer.kind === 'absent') absence = { ...absence, ...answer }
     else if (found.length === 0) return { ...answer, supplies: [] }

@@ -19,6 +19,7 @@ const server = createServer(({ url = '' }, response) => {
   asked.push(url)
   const [, upstream = ''] = url.split('/')
   const body = files.get(url)
+  if (/labelled.*sha1$/.test(url)) response.setHeader('content-type', 'text/html')
   if (failing.has(upstream)) response.writeHead(503).end()
   else if (body === undefined) response.writeHead(upstream === 'b' ? 401 : 404).end()
   else response.writeHead(200, { 'last-modified': MODIFIED, 'content-length': body.length }).end(body)
@@ -109,6 +110,22 @@ test.each(['cached', 'uncached'])(
   },
 )
 
+test('an upstream that begins to deny what it has supplied hands the name to no later one', async () => {
+  for (const upstream of ['b', 'c']) list(upstream, 'org/vendor', upstream === 'b' ? '1' : '2')
+  stock('b', 'org:vendor:1', '.jar', 'vendor')
+  for (const version of ['2', '3']) stock('c', `org:vendor:${version}`, '.jar', 'public')
+  await site.client.upstreams.store('maven', 'org:vendor', '1/vendor-1.jar')
+  expect(await get('org:vendor:2', '.jar')).toBe('200 public')
+  for (const path of files.keys()) if (path.startsWith('/b/org/vendor/')) files.delete(path)
+  expect(await get('org:vendor:3', '.jar')).toMatch(/^503 .*--token-file/)
+  expect(await listed('org/vendor')).toBe('503')
+})
+
+test('a checksum counts also if it is labelled as a web page', async () => {
+  stock('a', 'org:labelled:1', '.jar', 'wrong', '0'.repeat(40))
+  expect(await get('org:labelled:1', '.jar')).toMatch(/^502/)
+})
+
 test('a 404 names the upstream that has asked for a login', async () => {
   expect(await get('org:none:1', '.pom')).toMatch(/^404 .*b answers 401.*--token-file/)
 })
@@ -179,6 +196,15 @@ test('a restriction ends the merge of a name, and no upstream hears of it', asyn
   expect(await listed('com/secret/lib/2-SNAPSHOT')).toBe('2-SNAPSHOT')
   await site.command('access restrict maven:com.secret.*')
   expect(await listed('com/secret/lib')).toBe('2-SNAPSHOT')
+  expect(asked).toEqual([])
+})
+
+test('no name below a freed one leaves its reserved prefix', async () => {
+  await site.command('upstream reserve maven:com.acme.*')
+  await site.command('upstream unhide maven:com.acme:oss')
+  asked.length = 0
+  for (const path of ['hidden/ivy.xml', 'hidden/1/hidden-1.jar', 'hidden/maven-metadata.xml'])
+    expect(await site.said(`/maven/com/acme/oss/${path}`)).toMatch(/^404/)
   expect(asked).toEqual([])
 })
 

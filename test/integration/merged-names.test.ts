@@ -106,7 +106,7 @@ describe.each(FORMATS.filter(({ canMerge }) => canMerge))('$protocol', (format) 
     const own = await publish('alone', 1)
     await site.command(`upstream rule none --packages ${patternOf('alone')} --block`)
     expect(await listed('alone')).toEqual(['1.7.1'])
-    upstream.onDocument = (response) => Boolean(response.destroy())
+    upstream.onDocument = (response) => Boolean(response.writeHead(500).end())
     vi.spyOn(DOCUMENT_LIMITS, 'absentMs', 'get').mockReturnValue(0 as never)
     expect([await listed('alone'), await download('alone', '1.7.1')]).toEqual([['1.7.1'], own])
     upstream.reset()
@@ -164,9 +164,8 @@ describe.each(FORMATS.filter(({ canMerge }) => canMerge))('$protocol', (format) 
     expect(await download('leak', '1.0.2')).toBeTypeOf('string')
   })
 
-  test.runIf(protocol === 'pypi')(
-    'prefetch caches the public versions, and counts the own ones',
-    async () => {
+  if (protocol === 'pypi')
+    test('prefetch caches the public versions, and counts the own ones', async () => {
       offer('locked', '1.0.0')
       await site.command(`upstream unhide ${typed('locked')} --merge`)
       await publish('locked', 1)
@@ -176,8 +175,7 @@ describe.each(FORMATS.filter(({ canMerge }) => canMerge))('$protocol', (format) 
       await writeFile(join(site.work, 'bom.json'), JSON.stringify({ bomFormat: 'CycloneDX', components }))
       const { json } = await site.run('upstream prefetch bom.json --no-pin')
       expect(json).toMatchObject({ cached: 1, own: 1, refused: [{ version: '9.0.0' }] })
-    },
-  )
+    })
 
   test('one name is freed from a reserved prefix, and the others stay secret', async () => {
     const open = hash('sha256', offer('acmeopen', '1.0.0'))

@@ -6,9 +6,9 @@ import {
   type OldAddressPolicies,
 } from '../../model/old-address.js'
 import type { RegistryContext } from '../../registry/context.js'
+import { forCaller, forOlderGateway } from '../../registry/old-address/old-address-lookup.js'
+import { usersOf } from '../../registry/old-address/old-address-users.js'
 import { openView } from '../../registry/read-view.js'
-import { forCaller, forOlderGateway } from '../../registry/upstream/old-address-lookup.js'
-import { usersOf } from '../../registry/upstream/old-address-users.js'
 import type { UpstreamServiceHandlers } from '../../rpc/gen/ggen/marketplace/v1/UpstreamService.js'
 import type { Sent } from '../../wire/message.js'
 import { readDemandFromMessage } from '../../wire/request-options.js'

@@ -6,6 +6,7 @@ import { nodeClock } from '../../runtime/node-clock.js'
 import type { StoredVersion } from '../../state/upstream/cached-versions.js'
 import { LongWork } from '../long-work.js'
 import { describeVersions } from './described-versions.js'
+import { shadowedBy } from './listing.js'
 
 const DAY_MS = 86_400_000
 const VERSION = { version: '1.0.0', publishedAtMs: DAY_MS, license: 'MIT' }
@@ -84,4 +85,14 @@ it('a long list is sorted in slices, with pauses for other calls', async () => {
   const compare = (one: { key: number }, other: { key: number }) => one.key - other.key
   expect(await work.sorted(items, compare)).toEqual(items.toSorted(compare))
   expect(pauses).toBeGreaterThan(10)
+})
+
+it.each([
+  ['npm', '1.0.0', 'v1.0.0', true],
+  ['npm', '1.0.0-beta', '=01.0.0beta', true],
+  ['npm', '1.0.0-acme', '1.0.0', false],
+  ['pypi', '1.0', 'ms-1.0.0+pub.tar.gz', true],
+  ['pypi', '1.0+acme', 'ms-1.0.tar.gz', false],
+] as const)('for %s, an own %s hides a public %s: %s', (protocol, version, file, isHidden) => {
+  expect(shadowedBy({ protocol, name: 'ms' }, [{ version }])(file)).toBe(isHidden)
 })

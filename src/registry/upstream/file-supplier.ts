@@ -97,8 +97,10 @@ async function stillHas(
   [file]: readonly StoredVersion[],
   options: FindOptions,
 ): Promise<boolean> {
-  const answer = upstream && file && (await upstreamDocuments.find(upstream, subjectOf(file), options))
+  const answer =
+    upstream && file && (await upstreamDocuments.find(upstream, subjectOf(file), { ...options, isNew: true }))
   if (answer?.kind === 'away') throw answer.error
+  if (answer?.kind === 'document' && answer.staleBecause !== undefined) throw answer.staleBecause
   return answer?.kind === 'document'
 }
 

@@ -7,6 +7,7 @@ import type { Hold, UpstreamVersion, VersionOrigin } from '../../model/upstream-
 import type { UpstreamVersionId } from '../../model/upstream-package.js'
 import { EVICTED, releaseIdentity, releaseOf, upstreamVersionsOf } from '../../model/upstream-package.js'
 import type { Version } from '../../model/version.js'
+import { SEMVER } from '../../model/version.js'
 import type { StoredVersion } from '../../state/upstream/cached-versions.js'
 import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
 import type { OfferedVersion, UpstreamEntry } from '../../upstream/upstream-document.js'
@@ -63,10 +64,7 @@ export interface ListedEntry extends Pick<UpstreamVersion, 'publishedAtMs' | 'he
 /** Merges hosted, offered and cached entries, and says of each where it comes from and what hides it. A caller can pause between them. */
 export function* listEntries(known: KnownEntries): Iterable<ListedEntry> {
   const { of, hosted, offered, takenDown, answer } = known
-  const { identity } = upstreamVersionsOf(of)
-  const overrides = new Map<string, ListedEntry['hold']>()
-  for (const release of takenDown) overrides.set(release, 'takedown')
-  for (const { version } of hosted) overrides.set(identity(version as Version), 'shadowed')
+  const isShadowed = shadowedBy(of, hosted)
   const cached = new Map(known.cached.map((each) => [each.version, each]))
   const inspectedFileOf = inspectedFiles(known)
 
@@ -83,9 +81,9 @@ export function* listEntries(known: KnownEntries): Iterable<ListedEntry> {
       publishedAtMs,
       isWithdrawn,
     }
-    const override =
-      overrides.size === 0 ? undefined : overrides.get(releaseIdentity({ ...of, version: file }))
-    if (override !== undefined) return { ...entry, hold: override }
+    if (isShadowed(file)) return { ...entry, hold: 'shadowed' }
+    if (takenDown.length > 0 && takenDown.includes(releaseIdentity({ ...of, version: file })))
+      return { ...entry, hold: 'takedown' }
 
     const inspected = inspectedFileOf(file)
     const facts = { version: file, publishedAtMs, license: offer?.license ?? inspected?.license }
@@ -102,6 +100,28 @@ export function* listEntries(known: KnownEntries): Iterable<ListedEntry> {
   for (const version of hosted) if (!version.unpublished) yield hostedEntry(version)
   for (const file of offered.keys()) yield entryOf(file)
   for (const file of cached.keys()) if (!offered.has(file)) yield entryOf(file)
+}
+
+/** Returns a test whether tools would take a file of the upstream for one of the hosted versions. */
+export function shadowedBy(
+  of: KnownEntries['of'],
+  hosted: readonly Pick<HostedVersion, 'version'>[],
+): (file: string) => boolean {
+  if (hosted.length === 0) return () => false
+  const scheme = upstreamVersionsOf(of)
+  const own = new Set(hosted.map(({ version }) => scheme.identity(version as Version)))
+  return (file) => {
+    const release = releaseOf({ ...of, version: file })
+    // A request for `1.0` also takes `1.0+local`.
+    const plain = scheme === SEMVER ? strictSemver(release) : release.replace(/\+.*/s, '')
+    return [release, plain].some((each) => own.has(scheme.identity(each as Version)))
+  }
+}
+
+/** npm also reads versions such as `v1.02.3beta`. */
+function strictSemver(loose: string): string {
+  const bare = loose.trim().replace(/^[v=\s]+/, '')
+  return bare.replace(/^(\d+\.\d+\.\d+)(?=[a-z])/i, '$1-').replace(/(?<=^|[.-])0+(?=\d)/g, '')
 }
 
 function hostedEntry({ version, publishedAtMs, yanked }: HostedVersion): ListedEntry {

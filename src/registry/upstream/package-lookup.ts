@@ -21,6 +21,7 @@ import type { OfferedVersion, UpstreamEntry } from '../../upstream/upstream-docu
 import type { FindOptions, UpstreamResponse } from '../../upstream/upstream-documents.js'
 import { isMalware } from '../../upstream/upstream-rules.js'
 import type { RegistryContext } from '../context.js'
+import { unlessEarlierDenies } from './denying-upstream.js'
 import { findFileSupplier } from './file-supplier.js'
 import { cachedParentOf, hasPrivateNamesBelow, isProbe, wasCached } from './nested-names.js'
 import { privateNameIn } from './private-names.js'
@@ -251,13 +252,10 @@ export class PackageLookup {
     route: StoredRoute<PackageManager>,
     options: FindOptions,
   ): ReturnType<typeof findInGroup> {
+    if (route.isByFile) return { ...(await this.#findByFile(of, route, options)), statuses: [] }
     const documents = this.context.upstreamDocuments
     const ofPackage = { name: of.name, route, sources: await this.#sources(route, of) }
     if (!('version' in of) || !looksUpFiles(of.protocol)) return findInGroup(documents, ofPackage, options)
-    if (route.isByFile) {
-      const question = { id: of, upstreams: route.upstreams, cached: await this.#cachedFiles(route, of) }
-      return { ...(await findFileSupplier(this.context, question, options)), statuses: [] }
-    }
     const findFile = (upstreams: GroupQuestion['route']['upstreams'], sources: readonly CachedSource[]) =>
       findInGroup(
         documents,
@@ -277,6 +275,30 @@ export class PackageLookup {
     return findFile(suppliers.length > 0 ? suppliers : route.upstreams, ofPackage.sources)
   }
 
+  async #findByFile(
+    of: UpstreamPackageId | UpstreamVersionId,
+    route: StoredRoute<PackageManager>,
+    options: FindOptions,
+  ): Promise<GroupResponse> {
+    const { context } = this
+    const { upstreams } = route
+    if (!('version' in of)) {
+      const list = await findInGroup(
+        context.upstreamDocuments,
+        { name: of.name, route, sources: [] },
+        options,
+      )
+      return unlessEarlierDenies(context, upstreams, of.name, list)
+    }
+    const question = { id: of, upstreams, cached: await this.#cachedFiles(route, of) }
+    return unlessEarlierDenies(
+      context,
+      upstreams,
+      subjectOf(of),
+      await findFileSupplier(context, question, options),
+    )
+  }
+
   /** Returns the files of one version. Only a route with a choice needs them. */
   async #cachedFiles(route: StoredRoute<PackageManager>, id: UpstreamVersionId): Promise<StoredVersion[]> {
     if (route.upstreams.length === 1) return []
@@ -288,7 +310,7 @@ export class PackageLookup {
     route: StoredRoute<PackageManager>,
     of: UpstreamPackageId,
   ): Promise<readonly CachedSource[]> {
-    if (route.upstreams.length === 1 || route.isByFile) return []
+    if (route.upstreams.length === 1) return []
     await using view = await this.context.state.view({ consistency: 'stale' })
     return await sourcesIn(view, of, route)
   }

@@ -6,17 +6,12 @@ import type { NamePattern } from '../../access/upstream/upstream.js'
 import { isReserved, upstreamFor } from '../../access/upstream/upstream-names.js'
 import { FORMATS, fileFormatNamed } from '../../model/format.js'
 import type { UpstreamVersionId } from '../../model/upstream-package.js'
-import {
-  isOfPackage,
-  releaseIdentity,
-  type UpstreamNamed,
-  upstreamVersionsOf,
-} from '../../model/upstream-package.js'
-import type { Version } from '../../model/version.js'
+import { isOfPackage, type UpstreamNamed, upstreamVersionsOf } from '../../model/upstream-package.js'
 import type { StateView } from '../../state/state-view.js'
 import { scopeOfUpstreamName } from '../../state/upstream/stored-upstreams.js'
 import type { UpstreamSettings } from '../../state/upstream/upstream-settings.js'
 import type { HostedVersion } from './listing.js'
+import { shadowedBy } from './listing.js'
 import { parentsOf } from './nested-names.js'
 import { isOwnName, ownPackageNamed, unhiddenRepository, unhidingFor } from './upstream-names.js'
 
@@ -50,7 +45,9 @@ export function privateNameIn(
     undefined
   for (const name of names) {
     let why = whyPrivate(view, { protocol, name }, reserved)
-    if (why !== undefined && isUnhidden()) {
+    // The odd path of a file can name another package below the unhidden one.
+    const isSamePackage = name === first || of.version === undefined
+    if (why !== undefined && isSamePackage && isUnhidden()) {
       why = whyPrivate(view, { protocol, name }, [])
       if (why === 'hosted' && name === first && !isOwnRelease(view, of)) continue
     }
@@ -85,8 +82,7 @@ function isOwnRelease(view: StateView, of: Request): boolean {
   const inName = of.name.slice(FORMATS[of.protocol].canonicalName(of.name).length + 1)
   const own = ownVersionsBeside(view, of)
   if (of.version === undefined) return own.some(({ version }) => version === inName)
-  const release = releaseIdentity({ ...of, version: of.version })
-  return own.some(({ version }) => upstreamVersionsOf(of).identity(version as Version) === release)
+  return shadowedBy(of, own)(of.version)
 }
 
 /** Prefixes are compared without case. Even if case counts in a format, `com.Acme:payroll` gives `com.acme:payroll` away. */

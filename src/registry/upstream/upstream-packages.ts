@@ -73,7 +73,9 @@ export class UpstreamPackages {
       return withRevision({ ...differences, status: outcome.status })
     }
     const { error } = outcome
-    if (!hasAny || !mayListCached(of, error)) throw error
+    // Own versions must not depend on an upstream. Only a rate limit ends soon enough to wait for it.
+    const listsOwn = hasOwnVersions && error instanceof UpstreamFailure && error.kind !== 'throttled'
+    if (!hasAny || !(listsOwn || mayListCached(of, error))) throw error
     return withRevision({
       ...differences,
       failure: error instanceof UpstreamFailure ? error.message : undefined,

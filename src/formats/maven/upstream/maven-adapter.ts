@@ -122,9 +122,12 @@ async function lookUpFile(
 
 function fetchSha1(path: string, { upstream, get }: DocumentRequests): Promise<string | undefined> {
   return get(`${path}.sha1`, UNENCODED, async (response: UpstreamResponse) => {
-    const isPage = /^text\/html/.test(String(response.headers['content-type']))
-    if (response.status !== 200 || isPage) return undefined
-    return sha1In(String(await readBody(upstream, response, CHECKSUM_BYTES_MAX)))
+    if (response.status !== 200) return undefined
+    const reading = readBody(upstream, response, CHECKSUM_BYTES_MAX)
+    // Some servers send a web page for a missing file, and some label a checksum as one.
+    const mayBePage = /^text\/html/.test(String(response.headers['content-type']))
+    const text = String(await (mayBePage ? reading.catch(() => '') : reading))
+    return text.includes('<') ? undefined : sha1In(text)
   })
 }
 

@@ -53,6 +53,8 @@ export function packumentOf(
 /** Own tags win, but a patch of an old version does not become the latest. */
 function joined(own: ListedPackage, offered: ListedPackage): ListedPackage {
   const latest = highestOf([own, offered].map(latestIn))
+  // A tag that looks like a version could stand for an own one.
+  const offeredTags = Object.entries(offered.tags).filter(([tag]) => !/^v?\d+\.\d+\.\d/.test(tag))
   const modified = [own.time.modified, offered.time.modified]
     .flatMap((each) => each ?? [])
     .sort()
@@ -60,7 +62,7 @@ function joined(own: ListedPackage, offered: ListedPackage): ListedPackage {
   return {
     ...offered,
     versions: new Map([...offered.versions, ...own.versions]),
-    tags: { ...offered.tags, ...own.tags, [LATEST_TAG]: latest },
+    tags: { ...Object.fromEntries(offeredTags), ...own.tags, [LATEST_TAG]: latest },
     time: { ...own.time, ...offered.time, ...(modified && { modified }) },
   }
 }

@@ -1,4 +1,5 @@
 import { generateKeyPairSync, sign } from 'node:crypto'
+import { gzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import type { PackageAnswer } from '../../../interface/registry.js'
 import type { Digest } from '../../../model/content-hash.js'
@@ -258,3 +259,17 @@ test('time.modified is the time of the last change of any kind', () => {
 function packumentOf(hosted: index.PackumentSides['hosted'], options: PackumentForm & { readme?: string }) {
   return index.packumentOf('', { hosted, readme: options.readme }, options)
 }
+
+test('no tag of an upstream stands for an own version, and an own patch does not become the latest', () => {
+  const offered = {
+    versions: { '2.0.0': {} },
+    'dist-tags': { latest: '2.0.0', '1.0.1': '2.0.0', 'v1.0.1': '2.0.0' },
+  }
+  const upstream = { document: gzipSync(JSON.stringify(offered)), hidden: [], kept: [], yanked: [] }
+  const found = index.packumentOf(
+    '@acme/web',
+    { hosted: answer([described('acme/web@1.0.1')]), upstream },
+    options,
+  )
+  expect(found).toHaveProperty('dist-tags', { latest: '2.0.0' })
+})
