@@ -46,6 +46,9 @@ const BY_SPELLING = {
     'src/formats/npm/gateway/access-routes.ts',
     'src/formats/npm/gateway/team-routes.ts',
   ],
+  'it only plans: a node merges no restricted name, and a link reserves its names': [
+    'src/cli/moving/manager/planned-merges.ts',
+  ],
   'they propose prefixes to an admin': [
     'src/cli/moving/manager/hosted-move.ts',
     'src/cli/moving/manager/package-names.ts',

@@ -104,7 +104,10 @@ async function unhideOne(
 ) {
   const [shared] = await upstreams.sharedNames([ref])
   if (shared === undefined)
-    throw refused(`no upstream is for ${displayName(ref)}`, 'add one first: ggen-market upstream add')
+    throw refused(
+      `no upstream is for ${displayName(ref)}`,
+      'add one first: ggen-market upstream add. A restricted name reaches none',
+    )
   const { name, upstream } = shared
   const reserved = (await upstreams.list()).reserved as readonly NamePattern[]
   const of = isRepository(ref) ? { protocol: 'oci' as const, name } : upstreamNameOf(ref)
