@@ -26,7 +26,8 @@ export function documentText({ body, encoding }: Pick<ReceivedDocument, 'body' |
 
 /** Returns a text as a document. That is a copy: zlib returns a part of a larger buffer. */
 export function textDocument(text: string): Uint8Array {
-  return new Uint8Array(gzipSync(text))
+  // A client waits for this, and gets another document.
+  return new Uint8Array(gzipSync(text, { level: 3 }))
 }
 
 export function jsonDocument(content: unknown): Uint8Array {

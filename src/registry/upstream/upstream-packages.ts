@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache'
 import { hasReason } from '../../model/error.js'
 import { FORMATS } from '../../model/format.js'
 import { newRequestId } from '../../model/request-id.js'
@@ -40,9 +41,27 @@ import { routeOfFile } from './upstream-route.js'
 /** Of a compressed document. */
 const PARSED_BYTES_MAX = 256 * 1024
 
+const STORED_BYTES_MAX = 8 * 1024 * 1024
+/** About what an entry occupies beside its manifest. */
+const ENTRY_BYTES = 500
+
+/** What the state has under a name at one log index. */
+interface StoredEntries extends Pick<KnownEntries, 'hosted' | 'cached'> {
+  readonly index: number
+}
+
 /** Lists the versions of other registries' packages, as far as the rules allow them. */
 export class UpstreamPackages {
   readonly #lookup: PackageLookup
+  /** A range read costs more than all the rest of a listing, and builds ask for the same names. */
+  readonly #stored = new LRUCache<string, StoredEntries>({
+    maxSize: STORED_BYTES_MAX,
+    sizeCalculation: ({ hosted, cached }) =>
+      cached.reduce(
+        (sum, { manifest }) => sum + ENTRY_BYTES + manifest.length,
+        (1 + hosted.length) * ENTRY_BYTES,
+      ),
+  })
 
   constructor(private readonly context: LookupContext) {
     this.#lookup = new PackageLookup(context)
@@ -135,13 +154,20 @@ export class UpstreamPackages {
   }
 
   #look(of: UpstreamPackageId, minIndex: number) {
+    return this.#lookup.look(of, (view) => this.#storedEntries(view, of), minIndex)
+  }
+
+  async #storedEntries(view: StateView, of: UpstreamPackageId): Promise<StoredEntries> {
+    const key = `${of.protocol} ${of.name}`
+    const index = view.appliedIndex
+    const known = this.#stored.get(key)
+    if (known?.index === index) return known
     // A document about one snapshot or one query lists no versions.
     const isList = FORMATS[of.protocol].canonicalName(of.name).length === of.name.length
-    const read = async (view: StateView) => ({
-      hosted: isList ? ownVersionsBeside(view, of) : [],
-      cached: await view.upstreams.versions(of),
-    })
-    return this.#lookup.look(of, read, minIndex)
+    const hosted = isList ? ownVersionsBeside(view, of) : []
+    const stored = { index, hosted, cached: await view.upstreams.versions(of) }
+    this.#stored.set(key, stored)
+    return stored
   }
 
   /** Collects what a listing is made of. @param mayAsk false for an answer that was only remembered, and may be older than a cached version */
