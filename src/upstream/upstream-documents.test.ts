@@ -202,3 +202,16 @@ test.each([true, false])(
     ])
   },
 )
+
+test.each<[Reply[], string]>([
+  [[{}], 'document'],
+  [[{ status: 404 }], 'absent'],
+  [[{ status: 500 }], 'away'],
+])("after %j, an upstream's checksum database counts as %s", async (replies, kind) => {
+  const answer = await scripted(...replies).find(
+    'sum.golang.org@supported',
+    {},
+    { ...UPSTREAM, protocol: 'go' },
+  )
+  expect(answer.kind).toBe(kind)
+})

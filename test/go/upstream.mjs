@@ -65,6 +65,8 @@ export async function startUpstream() {
   const server = createServer((request, response) => {
     const path = decodeURIComponent(request.url)
     asked.push(path)
+    // A proxy says so if it serves the checksum database. Go's module cache has no such file.
+    if (path.endsWith('/supported')) return response.end()
     const bytes = path.includes('..') ? undefined : (fileAt(path) ?? narrowedTile(path))
     response.writeHead(bytes === undefined ? 404 : 200).end(bytes)
   })

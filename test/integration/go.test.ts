@@ -382,9 +382,11 @@ describe('cached', () => {
       .set(`${database}/lookup/public.example/!summed@v1.0.0`, record)
       .set(`${database}/tile/8/0/x001/234.p/3`, tile)
     files.set(`${database}/tile/8/0/005`, 'cut short')
+    expect(await get(`${database}/supported`)).toMatch(/^404 .*GOSUMDB/)
     await withRule('--block')
     await store('public.example/Summed', 'v1.0.0.sum')
     await store('sum.golang.org', 'v0.0.0-tile.0.1234.3.tile')
+    expect(await status(`${database}/supported`)).toBe(200)
     expect(await status(`${database}/tile/8/0/005`)).toBe(503)
     isDown = true
     const paths = [

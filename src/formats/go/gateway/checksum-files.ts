@@ -48,18 +48,21 @@ export async function findChecksumFile(
 }
 
 /** After a 404, Go asks its next proxy, or the database itself. During an outage, the cache may have all that it needs. */
-async function claimSupport({ upstreams }: GatewayParts, caller: GatewayCaller): Promise<Content> {
+async function claimSupport(parts: GatewayParts, caller: GatewayCaller): Promise<Content> {
   try {
-    await upstreams.find('support', { protocol: 'go', name: CHECKSUM_SUPPORT }, caller, async () => ({
+    await parts.upstreams.find('support', { protocol: 'go', name: CHECKSUM_SUPPORT }, caller, async () => ({
       sizeBytes: 1,
     }))
   } catch (error) {
-    if (hasReason(error, 'PACKAGE_NOT_FOUND'))
+    if (!hasReason(error, 'PACKAGE_NOT_FOUND', 'UPSTREAM_FAILED')) throw error
+    if (error.reason === 'UPSTREAM_FAILED') return { bytes: '' }
+    // A copy of Go's module cache has parts of the database, and does not say so.
+    const tiles = await cachedVersions(parts, CHECKSUM_DATABASE, caller)
+    if (!tiles.some(({ upstream }) => upstream === error.details.upstream))
       throw notFound(
         'no upstream serves the checksum database',
         `let Go reach ${CHECKSUM_DATABASE}, or set GOSUMDB`,
       )
-    if (!hasReason(error, 'UPSTREAM_FAILED')) throw error
   }
   return { bytes: '' }
 }
