@@ -20,6 +20,11 @@ export const NEEDS = {
     probe: [GITEA, '--version'],
   },
   go: { name: 'Go', help: 'https://go.dev/dl; it builds etcd', probe: ['go', 'version'] },
+  history: {
+    name: 'the history of this repository',
+    help: 'git fetch --unshallow',
+    probe: ['git', 'cat-file', '-t', '589c2ea'],
+  },
   nginx: { name: 'nginx', help: 'apt-get install nginx', probe: ['nginx', '-v'] },
   dockerRegistry: {
     name: 'docker-registry',

@@ -1,6 +1,7 @@
 import { access } from './access.js'
 import type { Bed } from './bed.js'
 import { besideEtcd } from './beside-etcd.js'
+import { besideRelease } from './beside-release.js'
 import { calls } from './calls.js'
 import { cargo } from './cargo.js'
 import type { Chart } from './chart.js'
@@ -257,6 +258,13 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
       'One round. For 30 s, 88 connections send a private registry deep, wide and compressed bodies, stalled uploads, made-up tokens and passwords. A reader at the same address asks 100 times a ' +
       'second. Passwords are checked one at a time in a process of their own. Its 128 MiB are not in the growth of the gateway.',
     measure: flood,
+  },
+  release: {
+    title: 'Beside the newest release',
+    about:
+      'One private node of each build, with its gateway, in short turns. A package has 50 KB. A cold cache is asked for the list and the files of new packages, 15 at a time.',
+    needs: [NEEDS.history],
+    measure: besideRelease,
   },
   'costly-content': {
     title: 'Beside content that is costly to read',

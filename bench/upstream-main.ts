@@ -1,4 +1,4 @@
-// An upstream in a process of its own. It has every npm package, and every version of the Python project `large`.
+// An upstream in a process of its own. It has every npm package, every Maven artifact, and every version of the Python project `large`.
 // `upstream-main.js FILE_MIB MIB_PER_SECOND`
 import { createHash, hash, randomBytes } from 'node:crypto'
 import { createServer, type ServerResponse } from 'node:http'
@@ -6,6 +6,7 @@ import type { AddressInfo } from 'node:net'
 import { pipeline } from 'node:stream/promises'
 import { setTimeout as pause } from 'node:timers/promises'
 import { gzipSync } from 'node:zlib'
+import { pomOf } from '../test/integration/pom-fixture.js'
 import { MIB } from './size.js'
 
 const [fileMib, mibPerSecond] = process.argv.slice(2).map(Number) as [number, number]
@@ -54,10 +55,21 @@ function sendJson(response: ServerResponse, value: unknown): void {
   response.setHeader('content-type', 'application/json').end(JSON.stringify(value))
 }
 
+/** @param path below `/maven/org/example/` */
+function sendMavenFile(response: ServerResponse, path: string): void {
+  const [name = ''] = path.split('/')
+  const metadata = '<metadata><versioning><versions><version>1.0</version></versions></versioning></metadata>'
+  const texts: Record<string, string> = { xml: metadata, pom: pomOf(`org.example:${name}:1.0`) }
+  const bytes = Buffer.from(texts[path.slice(-3)] ?? archiveOf(name))
+  response.writeHead(200, { 'content-length': bytes.length, 'x-checksum-sha1': hash('sha1', bytes) })
+  response.end(bytes)
+}
+
 const server = createServer(({ url = '', headers }, response) => {
   const [, first = '', second] = url.split('/')
   if (first === 'downloads') return sendJson(response, wheelDownloads)
   if (first === 'simple') return sendJson(response, { files })
+  if (first === 'maven') return sendMavenFile(response, url.split('/').slice(4).join('/'))
   if (first === 'files') {
     wheelDownloads++
     response.writeHead(200, { 'content-length': fileMib * MIB })

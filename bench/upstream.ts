@@ -117,7 +117,7 @@ function addUpstream({ access }: MarketplaceClient, protocol: 'npm' | 'pypi', ur
   return access.change(benchSigner, { action: 'setUpstream', ...settings, mayBePrivate: true })
 }
 
-async function startUpstream(fileMib: number): Promise<Disposable & { readonly url: string }> {
+export async function startUpstream(fileMib: number): Promise<Disposable & { readonly url: string }> {
   const settings = [fileMib, UPSTREAM_MIB_PER_SECOND].map(String)
   const child = fork(new URL('./upstream-main.js', import.meta.url), settings)
   const [port] = await once(child, 'message')
