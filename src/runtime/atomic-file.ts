@@ -46,7 +46,7 @@ export interface AtomicFileOptions {
  */
 export async function writeFileAtomically(
   path: string,
-  content: string,
+  content: string | Uint8Array,
   options: AtomicFileOptions = {},
 ): Promise<void> {
   const { mode = 0o644, folderMode = 0o755, commit = (put) => put() } = options
@@ -62,7 +62,7 @@ export async function writeFileAtomically(
         syncFolder: (folder) => files.syncFolder(folder).catch(unlessBroken),
       },
       basename(path),
-      new TextEncoder().encode(content),
+      typeof content === 'string' ? new TextEncoder().encode(content) : content,
       basename(beside),
     )
   } catch (error) {

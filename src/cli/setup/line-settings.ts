@@ -5,6 +5,7 @@ import type { FileFormat } from './settings-file.js'
 /** `KEY=VALUE`, as in Java's properties and in lists of options. Of two lines with one key, the last one counts. */
 export const PROPERTIES: FileFormat = {
   forbidsMark: true,
+  otherEncodings: ['latin1'],
   read: (text, [key]) => linesWith(text, key).at(-1)?.[2],
   edit(text, { at: [key], value }) {
     const last = linesWith(text, key).at(-1)

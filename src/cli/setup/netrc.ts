@@ -34,7 +34,12 @@ export function readNetrc(text: string, [host, login]: FileSetting['at']): strin
   return fields?.get('login')?.value === login ? fields?.get('password')?.value : undefined
 }
 
-export const NETRC: FileFormat = { edit: editNetrc, read: readNetrc, forbidsMark: true }
+export const NETRC: FileFormat = {
+  edit: editNetrc,
+  read: readNetrc,
+  forbidsMark: true,
+  otherEncodings: ['latin1'],
+}
 
 function entriesOf(text: string): NetrcEntry[] {
   const entries: NetrcEntry[] = []

@@ -1,8 +1,9 @@
 // What else decides where a tool gets its packages, beside the settings that `setup` writes.
+import { readFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { quietly } from '../../model/quietly.js'
-import { readIfAny } from '../../runtime/absent.js'
 import { looksLikeToken } from '../../trust/token-text.js'
+import { decodeSettings } from './settings-text.js'
 
 /** A setting that names another registry, or another token. */
 export interface OtherSetting {
@@ -33,7 +34,8 @@ export const ENVIRONMENT = 'your environment'
 
 /** Returns the text of a settings file without a byte order mark. It is empty if the file is missing or cannot be read. */
 export function textOf(path: string): string {
-  return (quietly(() => readIfAny(path)) ?? '').replace(/^\ufeff/, '')
+  const saved = quietly(() => decodeSettings(readFileSync(path)))
+  return (saved?.text ?? '').replace(/^\ufeff/, '')
 }
 
 export function isSameAddress(one: string, other: string): boolean {

@@ -12,10 +12,9 @@ import { readSetting, type SettingsFile } from './settings-file.js'
  */
 export async function copyIfReplaced(file: SettingsFile, folder: string): Promise<string | undefined> {
   if (!(await replacesText(file))) return undefined
-  // A file that has a readable setting is UTF-8.
-  const text = await readFile(file.path, 'utf8')
-  const copy = join(folder, 'replaced', `${basename(file.path)}.${hash('sha256', text).slice(0, 12)}`)
-  await writeFileAtomically(copy, text, { mode: 0o600, folderMode: 0o700 })
+  const bytes = await readFile(file.path)
+  const copy = join(folder, 'replaced', `${basename(file.path)}.${hash('sha256', bytes).slice(0, 12)}`)
+  await writeFileAtomically(copy, bytes, { mode: 0o600, folderMode: 0o700 })
   return copy
 }
 

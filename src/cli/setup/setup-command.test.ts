@@ -259,11 +259,20 @@ describe('setup', () => {
   })
 
   it('names a file that it cannot change safely, with the lines to add', async () => {
-    await writeFile(join(folder, '.npmrc'), Buffer.from('\ufefffund=false\n', 'utf16le'))
+    await writeFile(join(folder, '.yarnrc.yml'), 'npmScopes: [\n')
+    const { code, out } = await setup(['yarn'])
+    expect(code).toBe(EXIT.conflict)
+    expect(out).toContain(`${join(folder, '.yarnrc.yml')} cannot be changed safely. Add this by hand:`)
+    expect(out).toContain('\n  npmRegistryServer: http://localhost:7701/npm\n')
+  })
+
+  it('names the encoding of a file that its tool cannot read, and leaves the file alone', async () => {
+    const saved = Buffer.from('\ufefffund=false\n', 'utf16le')
+    await writeFile(join(folder, '.npmrc'), saved)
     const { code, out } = await setup(['npm'])
     expect(code).toBe(EXIT.conflict)
-    expect(out).toContain(`${join(folder, '.npmrc')} cannot be changed safely. Add this by hand:`)
-    expect(out).toContain('\n  registry=http://localhost:7701/npm/\n')
+    expect(out).toContain(`${join(folder, '.npmrc')} was not changed: it is not UTF-8 text. Save it as UTF-8`)
+    expect(await readFile(join(folder, '.npmrc'))).toEqual(saved)
   })
 
   it('prints the lines for every tool, and writes nothing', async () => {

@@ -163,10 +163,10 @@ async function setup(
     {
       tool,
       registry: files.registry,
-      files: edited.map(({ file, path, outcome }) => ({
+      files: edited.map(({ file, path, outcome, conflict }) => ({
         path,
         outcome,
-        ...(outcome === 'refused' && { lines: linesOf(file), conflict: file.conflict }),
+        ...(outcome === 'refused' && { lines: linesOf(file), conflict }),
       })),
       hasToken: token.text !== undefined,
       ...verdict,
@@ -179,15 +179,17 @@ async function setup(
           ({ file, path, outcome }) =>
             `  ${outcome} ${path}${file.isSecret && outcome === 'changed' && token.origin !== undefined ? `: ${token.origin}` : ''}`,
         ),
-      ...[...new Set(refused.map(({ file }) => refusalOf(file)))].flatMap((text) => text.split('\n')),
+      ...[...new Set(refused.map(({ file, conflict }) => refusalOf(file, conflict)))].flatMap((text) =>
+        text.split('\n'),
+      ),
     ],
   )
   tell(context, [...warningsOf(verdict), ...(files.notes ?? []), token.hint])
   if (refused.length > 0 || verdict.uses === 'not') throw new ToldInResult(EXIT.conflict)
 }
 
-function refusalOf(file: SettingsFile): string {
-  const { path, conflict } = file
+function refusalOf(file: SettingsFile, conflict: string | undefined): string {
+  const { path } = file
   if (conflict !== undefined) return `${path} was not changed: ${conflict}, and repeat this command`
   return [`${path} cannot be changed safely. Add this by hand:`, ...linesOf(file)].join('\n  ')
 }

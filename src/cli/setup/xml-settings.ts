@@ -5,8 +5,14 @@ import type { FileFormat } from './settings-file.js'
 
 const EMPTY = '<settings>\n</settings>\n'
 
+export const XML_ENCODINGS = ['utf-16le', 'utf-16be', 'latin1'] as const
+
 /** A key is the name of an element, or `NAME#ID` for the one with that `<id>`. */
-export const XML_SETTINGS: FileFormat = { edit, read: (text, at) => textAt(find(rootOf(text), at)) }
+export const XML_SETTINGS: FileFormat = {
+  edit,
+  read: (text, at) => textAt(find(rootOf(text), at)),
+  otherEncodings: XML_ENCODINGS,
+}
 
 /** Returns undefined if the text is no XML. */
 export function rootOf(text: string): XmlElement | undefined {

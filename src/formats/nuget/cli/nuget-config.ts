@@ -2,7 +2,7 @@
 import { childrenOf, elementAt, type XmlElement } from '../../../archive/xml-tree.js'
 import type { FileSetting } from '../../../cli/setup/file-setting.js'
 import type { FileFormat } from '../../../cli/setup/settings-file.js'
-import { rootOf, withChild } from '../../../cli/setup/xml-settings.js'
+import { rootOf, withChild, XML_ENCODINGS } from '../../../cli/setup/xml-settings.js'
 
 const EMPTY = '<?xml version="1.0" encoding="utf-8"?>\n<configuration>\n</configuration>\n'
 const CLEAR = '<clear />'
@@ -11,6 +11,7 @@ const CLEAR = '<clear />'
 export const NUGET_CONFIG: FileFormat = {
   edit,
   read: (text, at) => entryAt(rootOf(text), at)?.attributes.value,
+  otherEncodings: XML_ENCODINGS,
 }
 
 /** Returns the entries of a section that count: those after its first `<clear />`. NuGet ignores a second one. */
