@@ -1,4 +1,6 @@
+import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
+import { FORMAT_TOOLS } from '../src/client/file-formats.js'
 import { FORMAT_IDS } from '../src/model/format.js'
 import { FORMAT_SETUPS, ownScopes } from './setup-lines.js'
 
@@ -41,6 +43,18 @@ it.each([...FORMAT_IDS, 'oci'])(
           .join(),
       ).toContain('packages.example.org')
       expect(Object.keys(lines ?? {}).length).toBeLessThanOrEqual(8)
+    }
+  },
+)
+
+it.each(Object.entries(FORMAT_TOOLS).filter(([, tools]) => tools.ciScripts !== undefined))(
+  '%s shows the scripts for images without Node.js that its page has',
+  (format, { ciScripts }) => {
+    const shown = FORMAT_SETUPS.get(format)?.withToken({ url, scopes: [], mayPublish: true }, 'ggm_1')
+    const page = readFileSync(new URL(`../docs/${format}.md`, import.meta.url), 'utf8')
+    for (const [tool, script] of Object.entries(ciScripts?.(url) ?? {})) {
+      expect(shown?.[`${tool} without Node.js`]).toEqual(['export GGEN_MARKET_TOKEN=ggm_1', script])
+      expect(page).toContain(`\`\`\`bash\n${script}\n\`\`\``)
     }
   },
 )

@@ -135,14 +135,21 @@ const GGEN_SETUP: FormatSetup = {
   }),
 }
 
-function setupOf({ title, afterLogin, setupLines }: FormatTools): FormatSetup {
+function setupOf({ title, afterLogin, setupLines, ciScripts }: FormatTools): FormatSetup {
   return {
     title,
     withLogin({ url, mayPublish }) {
       const tools = Object.entries(afterLogin(mayPublish))
       return Object.fromEntries(tools.map(([tool, lines]) => [tool, [...login(url), ...lines]]))
     },
-    withToken: ({ url }, token) => setupLines(url, token),
+    withToken({ url }, token) {
+      const variable = token === undefined ? [] : [`export GGEN_MARKET_TOKEN=${token}`]
+      const withoutNode = Object.entries(ciScripts?.(url) ?? {}).map(([tool, script]) => [
+        `${tool} without Node.js`,
+        [...variable, script],
+      ])
+      return { ...setupLines(url, token), ...Object.fromEntries(withoutNode) }
+    },
   }
 }
 

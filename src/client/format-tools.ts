@@ -25,6 +25,11 @@ export interface FormatTools {
   snippets?(name: string, version: string): Record<string, string>
   /** Returns, by tool, the commands that point it at the registry. The first one needs no token. */
   setupLines(url: string, token: string | undefined): Record<string, string[]>
+  /**
+   * Returns, by tool, a shell script for an image without Node.js. It writes the tool's own settings, which take the token from the variable
+   * `GGEN_MARKET_TOKEN`. The page of the format has the same text, and the check of the tool runs that.
+   */
+  ciScripts?(url: string): Record<string, string>
   /** Returns, by tool, the commands that follow `ggen-market login` and lead to a first package. */
   afterLogin(mayPublish: boolean): Record<string, string[]>
   /** Returns the last lines of `ggen-market info`. @param isNamed whether the user named the version */

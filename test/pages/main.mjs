@@ -4,6 +4,7 @@
 //               and with `ggen-market` on the PATH, as the README puts it there
 //   ```output   is what the script prints. Each line must be there; `…` stands for any text, and blanks for any number of them
 //   ```console  is not run; its commands, flags and make targets must exist
+//   ```bash     needs a build tool, so the check of that tool runs it: see page-scripts.mjs
 //   ```ts       must compile as a program that uses the package
 //
 // A page with the comment `<!-- needs: start -->` runs in an empty folder instead, while `ggen-market start` runs, as the README leaves it.
