@@ -169,7 +169,7 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
   const openSpool = () => new Spool([temporaryFolder], LIMITS.largeBlobBytesMax)
   const upstreamFetches = new UpstreamFetches({ state, blobs, clock, random, logger, isMirror, openSpool })
   const upstreamUses = new VersionUses({ state, clock, random, logger })
-  const inventory = closers.use('inventory', new Inventory({ state, blobs, content, clock, logger }))
+  const inventory = closers.use('inventory', new Inventory({ state, blobs, content, clock, random, logger }))
   const plugins = closers.use(
     'plugins',
     new PluginHost({ logger, scopesOf: (ref) => scopesOf(state.applied.access, ref) }),

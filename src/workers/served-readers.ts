@@ -1,7 +1,7 @@
 import { FILE_READERS } from '../archive/file-formats.js'
 import { PACKAGE_READERS } from '../archive/package-readers.js'
 import { IMAGE_READERS } from '../formats/oci/archive/image-readers.js'
-import { SBOM_READERS } from '../formats/oci/archive/sbom.js'
+import { SBOM_READERS } from '../formats/oci/archive/packed-components.js'
 import { BODY_READERS } from '../gateway/body-readers.js'
 import { INDEX_READERS } from '../gateway/index-readers.js'
 import type { ContentReader } from '../runtime/content/content-reader.js'

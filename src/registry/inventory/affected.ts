@@ -22,9 +22,10 @@ import { LongWork } from '../long-work.js'
 import { openView } from '../read-view.js'
 import { type AffectedQuery, isNamedPackage, readAffectedQuery } from './affected-query.js'
 import { append } from './attachments.js'
+import { componentsIn, type NameFilter, nameFilterOf } from './component-lists.js'
 import { downloadersOf } from './downloaders.js'
 import { acceptancesFor, type Finding, findingOf, withoutCopies } from './findings.js'
-import { componentsIn, ImageChecks, isScanned } from './image-checks.js'
+import { ImageChecks, isScanned } from './image-checks.js'
 import { isNamedBy, sbomsThatCount, vulnerabilityOf } from './image-reports.js'
 import type { KnownImage } from './inventory.js'
 
@@ -140,7 +141,7 @@ export async function findHits(
     await work.step()
     const sboms = sbomsThatCount(checks, image)
     if (!isScanned(sboms)) unscannedImages++
-    const matches = matchesIn(componentsIn(sboms), matcher)
+    const matches = await matchesIn(componentsIn(sboms, matcher.filter), matcher, work)
     if (matches.length > 0 && isStillHere(view, image)) hits.push(imageHit(image, matches))
   }
   return { hits, unscannedImages, pendingRepositories: pending }
@@ -154,8 +155,8 @@ interface NamedPackage {
 interface Matcher {
   /** The packages of this registry's formats that may match. */
   readonly packages: readonly NamedPackage[]
-  /** It is asked for millions of components, so it looks at the name alone. */
-  mayMatch(component: Component): boolean
+  /** A question looks at millions of components, so their names decide first. */
+  readonly filter: NameFilter
   match(component: Component): readonly Match[]
 }
 
@@ -180,7 +181,7 @@ function advisoryMatcher(advised: readonly AdvisedPackage[]): Matcher {
   }
   return {
     packages: [...new Map(packages.map((each) => [`${each.format}:${each.name}`, each])).values()],
-    mayMatch: ({ advised: of }) => of !== undefined && byName.has(of.name),
+    filter: nameFilterOf(byName.keys()),
     match(component) {
       const found = known.get(component) ?? match(component)
       known.set(component, found)
@@ -190,22 +191,23 @@ function advisoryMatcher(advised: readonly AdvisedPackage[]): Matcher {
 }
 
 function packageMatcher(query: AffectedQuery & { kind: 'package' }): Matcher {
-  const names = new Set([query.name, ...query.packages.map(({ name }) => name)])
-  const sourceEnd = `/${query.name}`
   return {
     packages: query.packages,
-    mayMatch: ({ name, advised }) => names.has(name) || advised?.name.endsWith(sourceEnd) === true,
+    filter: nameFilterOf([query.name, ...query.packages.map(({ name }) => name)]),
     match: (component) => (isNamedPackage(query, component) ? [{ component }] : []),
   }
 }
 
-function matchesIn(components: readonly Component[], matcher: Matcher): Match[] {
+async function matchesIn(
+  components: Iterable<Component>,
+  matcher: Matcher,
+  work: LongWork,
+): Promise<Match[]> {
   const found = new Map<string, Match>()
-  for (const component of components) {
-    if (!matcher.mayMatch(component)) continue
+  await work.forEach(components, (component) => {
     for (const match of matcher.match(component))
       found.set(`${match.advisory?.id} ${component.type} ${component.name} ${component.version}`, match)
-  }
+  })
   return [...found.values()]
 }
 

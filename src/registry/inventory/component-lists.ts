@@ -1,49 +1,68 @@
-import { SBOM_LIMITS, SBOM_READERS, type SbomContent } from '../../formats/oci/archive/sbom.js'
+import {
+  nameHashOf,
+  type PackedComponents,
+  ROW_LENGTH,
+  SBOM_READERS,
+} from '../../formats/oci/archive/packed-components.js'
+import { SBOM_LIMITS } from '../../formats/oci/archive/sbom.js'
 import type { Digest } from '../../model/content-hash.js'
 import { hasReason } from '../../model/error.js'
-import { type Component, readPackageUrl } from '../../model/package-url.js'
+import type { Component } from '../../model/package-url.js'
+import type { Random } from '../../runtime/random.js'
 import type { RegistryContext } from '../context.js'
 import { readWhole } from '../image/manifest-bytes.js'
 import { LongWork } from '../long-work.js'
+import { ComponentTable, urlStart } from './component-table.js'
 import { type Share, toEvict } from './memory-shares.js'
 
 /** What one node keeps in memory, of all SBOMs together. */
 export const INVENTORY_LIMITS = {
-  /** Different package URLs, and their characters. */
+  /** Different package URLs, and their bytes. */
   componentsMax: 500_000,
-  componentCharactersMax: 64 * 1024 * 1024,
+  componentBytesMax: 64 * 1024 * 1024,
   /** Entries of all lists. */
   entriesMax: 20_000_000,
 } as const
 
 /** The components of one SBOM. If it is evicted, it loses them and gets a problem. */
 export interface ComponentList {
-  readonly components: readonly Component[]
+  /** Their numbers in a table. Both are replaced together when the table is compacted. */
+  readonly components: { readonly table: ComponentTable; readonly ids: Int32Array } | undefined
   /** Why it could not be read: the end of a sentence. */
   readonly problem?: string | undefined
 }
 
 /** A list in memory, with the fields of `Charged`. */
 interface HeldList extends ComponentList {
+  components: ComponentList['components']
   share: Share
   cost: number
 }
 
+/** How much of each limit something takes. */
+interface Usage {
+  readonly entries: number
+  readonly components: number
+  readonly bytes: number
+}
+
 /** Nobody waits for most of this work, so calls wait for it as little as they can. */
 const BACKGROUND_SLICE_MS = 0.5
+const SALT_BYTES = 16
 
 const NO_ROOM = 'does not fit into the memory that a node has for all SBOMs'
 
 export interface ComponentListParts extends Pick<RegistryContext, 'blobs' | 'clock' | 'content'> {
+  readonly random: Pick<Random, 'bytes'>
   readonly limits?: Record<keyof typeof INVENTORY_LIMITS, number>
 }
 
-/** The SBOMs that this node has read, by their digest. Lists share their components, so an entry takes eight bytes. */
+/** The SBOMs that this node has read, by their digest. Lists share a table of components, so an entry takes four bytes. */
 export class ComponentLists {
   #lists = new Map<Digest, HeldList>()
-  /** By package URL. */
-  #components = new Map<string, Component>()
-  #characters = 0
+  /** Both are made for the first SBOM. */
+  #table: ComponentTable | undefined
+  #salt: string | undefined
   #entries = 0
   /** One SBOM is read at a time, which bounds the memory for parsing. */
   #reading: Promise<unknown> = Promise.resolve()
@@ -79,28 +98,18 @@ export class ComponentLists {
     return done
   }
 
+  /** Copies the wanted lists into a new table. A question that is reading the old one goes on there. */
   async #keepOnly(wanted: ReadonlySet<ComponentList>, work: LongWork): Promise<void> {
     const kept = [...this.#lists].filter(([, list]) => wanted.has(list))
     if (kept.length === this.#lists.size) return
-    const unclaimed = new Map<Component, string>()
-    await work.forEach(this.#components, ([url, component]) => unclaimed.set(component, url))
     this.#lists = new Map(kept)
-    this.#characters = 0
+    this.#table = undefined
     this.#entries = 0
     for (const [, list] of kept) {
-      // A component counts for the first list that has it.
-      const added: string[] = []
-      await work.forEach(list.components, (component) => {
-        const url = unclaimed.get(component)
-        if (url === undefined) return
-        unclaimed.delete(component)
-        added.push(url)
-      })
-      this.#characters += lengthOf(added)
-      this.#entries += list.components.length
-      list.cost = this.#costOf(list.components.length, added)
+      if (list.components === undefined) continue
+      const { table, ids } = list.components
+      Object.assign(list, await this.#add(table, ids, work))
     }
-    await work.forEach(unclaimed.values(), (url) => this.#components.delete(url))
   }
 
   #cached(digest: Digest, share: Share): ComponentList | undefined {
@@ -112,51 +121,27 @@ export class ComponentLists {
 
   async #read(digest: Digest, share: Share, work: LongWork): Promise<ComponentList> {
     const content = await this.#parse(await readWhole(this.parts, digest), share)
-    const urls = 'packageUrls' in content ? content.packageUrls : []
-    const cost = await this.#makeRoom(urls, share, work)
+    if ('problem' in content) return this.#hold(digest, { ...unread(content.problem), share, cost: 0 })
+    const positions = new Int32Array(content.rows.length / ROW_LENGTH).map((_, at) => at)
     // That is not remembered, because there may be room later.
-    if (cost === undefined) return unread(NO_ROOM)
-    const read = 'problem' in content ? unread(content.problem) : await this.#listOf(urls, work)
-    const list = { ...read, share, cost }
+    if (!(await this.#makeRoom(content, positions, share, work))) return unread(NO_ROOM)
+    return this.#hold(digest, { ...(await this.#add(content, positions, work)), share })
+  }
+
+  #hold(digest: Digest, list: HeldList): HeldList {
     this.#lists.set(digest, list)
     return list
   }
 
-  /** Evicts what has to give way. @returns the cost of the new list; undefined if it does not fit */
-  async #makeRoom(urls: readonly string[], share: Share, work: LongWork): Promise<number | undefined> {
-    for (;;) {
-      const added: string[] = []
-      await work.forEach(urls, (url) => this.#components.has(url) || added.push(url))
-      const cost = this.#costOf(urls.length, added)
-      if (this.#hasRoomFor(urls, added)) return cost
-      const held = [...this.#lists.values()]
-      const evicted = new Set(
-        toEvict(
-          held.filter((each) => each.cost > 0),
-          { share, cost },
-        ),
-      )
-      if (evicted.size === 0) return undefined
-      // Images still refer to these lists. They must let go of the components, and say why they have none.
-      for (const list of evicted) Object.assign(list, unread(NO_ROOM))
-      await this.#keepOnly(new Set(held.filter((each) => !evicted.has(each))), work)
-    }
-  }
-
-  /** Returns the largest part of a limit that a list takes. @param added the package URLs that no other list has brought */
-  #costOf(entries: number, added: readonly string[]): number {
-    const { limits = INVENTORY_LIMITS } = this.parts
-    return Math.max(
-      entries / limits.entriesMax,
-      added.length / limits.componentsMax,
-      lengthOf(added) / limits.componentCharactersMax,
-    )
-  }
-
   /** @throws OVERLOADED */
-  async #parse(bytes: Uint8Array, { namespace = '' }: Share): Promise<SbomContent> {
+  async #parse(
+    bytes: Uint8Array,
+    { namespace = '' }: Share,
+  ): Promise<PackedComponents | { problem: string }> {
+    const { content, random } = this.parts
+    this.#salt ??= Buffer.from(random.bytes(SALT_BYTES)).toString('hex')
     try {
-      return await this.parts.content.run(`@${namespace}`, SBOM_READERS.readSbom, bytes, SBOM_LIMITS)
+      return await content.run(`@${namespace}`, SBOM_READERS.packSbom, bytes, SBOM_LIMITS, this.#salt)
     } catch (error) {
       // These say nothing about the SBOM, so it is read again later.
       if (hasReason(error, 'OVERLOADED', 'SHUTTING_DOWN')) throw error
@@ -164,40 +149,107 @@ export class ComponentLists {
     }
   }
 
-  #hasRoomFor(urls: readonly string[], added: readonly string[]): boolean {
+  /** Evicts what has to give way. @returns whether the new list fits */
+  async #makeRoom(
+    source: PackedComponents,
+    positions: Int32Array,
+    share: Share,
+    work: LongWork,
+  ): Promise<boolean> {
+    for (;;) {
+      const needed = await this.#neededFor(source, positions, work)
+      if (this.#costOf(sumOf(this.#usage(), needed)) <= 1) return true
+      const held = [...this.#lists.values()]
+      const charged = held.filter((each) => each.cost > 0)
+      const evicted = new Set(toEvict(charged, { share, cost: this.#costOf(needed) }))
+      if (evicted.size === 0) return false
+      // Images still refer to these lists. They must let go of the components, and say why they have none.
+      for (const list of evicted) Object.assign(list, unread(NO_ROOM))
+      await this.#keepOnly(new Set(held.filter((each) => !evicted.has(each))), work)
+    }
+  }
+
+  async #neededFor(source: PackedComponents, positions: Int32Array, work: LongWork): Promise<Usage> {
+    const needed = { entries: positions.length, components: 0, bytes: 0 }
+    await work.forEach(positions, (at) => {
+      if (this.#table?.has(source, at)) return
+      needed.components++
+      needed.bytes += urlStart(source, at + 1) - urlStart(source, at)
+    })
+    return needed
+  }
+
+  /** Puts components into the table. One that is new there counts for the cost of this list. */
+  async #add(
+    source: PackedComponents,
+    positions: Int32Array,
+    work: LongWork,
+  ): Promise<Pick<HeldList, 'components' | 'cost'>> {
     const { limits = INVENTORY_LIMITS } = this.parts
-    return (
-      this.#entries + urls.length <= limits.entriesMax &&
-      this.#components.size + added.length <= limits.componentsMax &&
-      this.#characters + lengthOf(added) <= limits.componentCharactersMax
+    this.#table ??= new ComponentTable(limits.componentsMax, limits.componentBytesMax)
+    const table = this.#table
+    const before = this.#usage()
+    const ids = new Int32Array(positions.length)
+    let count = 0
+    await work.forEach(positions, (at) => {
+      ids[count++] = table.add(source, at)
+    })
+    this.#entries += count
+    const added = {
+      entries: count,
+      components: table.count - before.components,
+      bytes: table.urlBytes - before.bytes,
+    }
+    return { components: { table, ids }, cost: this.#costOf(added) }
+  }
+
+  #usage(): Usage {
+    return { entries: this.#entries, components: this.#table?.count ?? 0, bytes: this.#table?.urlBytes ?? 0 }
+  }
+
+  /** Returns the largest part of a limit. */
+  #costOf({ entries, components, bytes }: Usage): number {
+    const { limits = INVENTORY_LIMITS } = this.parts
+    return Math.max(
+      entries / limits.entriesMax,
+      components / limits.componentsMax,
+      bytes / limits.componentBytesMax,
     )
-  }
-
-  async #listOf(urls: readonly string[], work: LongWork): Promise<ComponentList> {
-    const found: (Component | undefined)[] = []
-    await work.forEach(urls, (url) => found.push(this.#components.get(url) ?? this.#add(url)))
-    // A list that grew has spare room, and its copy has none.
-    const components = found.filter((each) => each !== undefined).slice()
-    this.#entries += components.length
-    return { components }
-  }
-
-  #add(given: string): Component | undefined {
-    // It is copied, because a slice would keep its whole SBOM in memory.
-    const url = Buffer.from(given).toString()
-    const component = readPackageUrl(url)
-    // The image itself is often among its components.
-    if (component === undefined || component.type === 'oci' || component.type === 'docker') return undefined
-    this.#components.set(url, component)
-    this.#characters += url.length
-    return component
   }
 }
 
-function lengthOf(texts: readonly string[]): number {
-  return texts.reduce((sum, text) => sum + text.length, 0)
+function sumOf(one: Usage, other: Usage): Usage {
+  return {
+    entries: one.entries + other.entries,
+    components: one.components + other.components,
+    bytes: one.bytes + other.bytes,
+  }
 }
 
 export function unread(problem: string): ComponentList {
-  return { components: [], problem }
+  return { components: undefined, problem }
+}
+
+/** Chooses components by their names, without parsing the others. It also lets a few others pass. */
+export type NameFilter = ReadonlySet<number>
+
+/** @param names of components, or those that advisories have for them. That of a source package may lack its release */
+export function nameFilterOf(names: Iterable<string>): NameFilter {
+  return new Set([...names].map(nameHashOf))
+}
+
+/** Yields the components of all SBOMs of an image, each once. They count together, so an empty one hides nothing. */
+export function* componentsIn(
+  sboms: readonly { readonly list: ComponentList }[],
+  filter?: NameFilter,
+): Generator<Component> {
+  const seen = new Set<string>()
+  for (const { table, ids } of sboms.flatMap(({ list }) => list.components ?? [])) {
+    for (const id of filter === undefined ? ids : ids.filter((each) => table.hasNameIn(each, filter))) {
+      const { url, component } = table.entry(id)
+      if (seen.has(url)) continue
+      if (sboms.length > 1) seen.add(url)
+      yield component
+    }
+  }
 }

@@ -11,12 +11,12 @@ import type { ImageManifest } from '../../model/image.js'
 import { formatImage, type ManifestReference, type RepositoryRef } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import type { KeyId } from '../../model/metadata.js'
-import type { Component } from '../../model/package-url.js'
 import type { StateView } from '../../state/state-view.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { readWhole } from '../image/manifest-bytes.js'
 import { LongWork } from '../long-work.js'
 import { attachmentsOf, type Relations } from './attachments.js'
+import { componentsIn } from './component-lists.js'
 import { acceptancesFor } from './findings.js'
 import type { AttachedSbom } from './inventory.js'
 
@@ -164,13 +164,6 @@ export class ImageChecks {
 /** An image of whose SBOMs none can be read is not scanned. */
 export function isScanned(sboms: readonly AttachedSbom[]): boolean {
   return sboms.some(({ list }) => list.problem === undefined)
-}
-
-/** All SBOMs of an image count together, so an empty one hides nothing. */
-export function componentsIn(sboms: readonly AttachedSbom[]): readonly Component[] {
-  const [first, second] = sboms
-  if (second === undefined) return first?.list.components ?? []
-  return [...new Set(sboms.flatMap(({ list }) => list.components))]
 }
 
 function broken(

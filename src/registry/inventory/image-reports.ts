@@ -22,8 +22,9 @@ import { LongWork } from '../long-work.js'
 import { openView } from '../read-view.js'
 import { readCachedImage } from '../upstream/cached-image.js'
 import { attachmentsOf, type Relations } from './attachments.js'
+import { componentsIn } from './component-lists.js'
 import { type AcceptanceOf, acceptancesFor, type Finding } from './findings.js'
-import { componentsIn, ImageChecks, isScanned, pullRulesOf, type ScopedRules } from './image-checks.js'
+import { ImageChecks, isScanned, pullRulesOf, type ScopedRules } from './image-checks.js'
 import type { AttachedSbom, KnownImage } from './inventory.js'
 
 /** Images of an index that an answer describes, and the vulnerabilities that it lists of all together. */
@@ -137,7 +138,7 @@ class Reporter {
     sboms: readonly AttachedSbom[],
   ): Promise<ImageReport> {
     const { view } = this
-    const components = componentsIn(sboms)
+    const components = await this.#work.collect(componentsIn(sboms))
     const findings = await this.context.inventory.findings.of(view, components, this.#work)
     const acceptanceOf = acceptancesFor(view, ref, this.#checks.nowMs)
     const counts: Record<string, number> = {}

@@ -4,7 +4,8 @@ import { PACKAGE_READERS } from '../../../src/archive/package-readers.js'
 import { fileInMemory } from '../../../src/archive/stored-file.js'
 import { parseManifest } from '../../../src/formats/oci/archive/image-manifest.js'
 import { IMAGE_READERS } from '../../../src/formats/oci/archive/image-readers.js'
-import { SBOM_LIMITS, SBOM_READERS } from '../../../src/formats/oci/archive/sbom.js'
+import { SBOM_READERS } from '../../../src/formats/oci/archive/packed-components.js'
+import { SBOM_LIMITS } from '../../../src/formats/oci/archive/sbom.js'
 import { BODY_READERS } from '../../../src/gateway/body-readers.js'
 import { BODIES } from '../../../src/gateway/edge/route-table.js'
 import { LIMITS } from '../../../src/model/limit.js'
@@ -119,7 +120,7 @@ export const READER_TABLE: readonly ReaderRow[] = [
   rows('oci', IMAGE_READERS.readTagPage, TAG_PAGES, asPage),
   rows('oci', IMAGE_READERS.readCatalogPage, CATALOG_PAGES, asPage),
   rows('oci', IMAGE_READERS.readReferrerPage, REFERRER_PAGES, asPage),
-  rows('oci', SBOM_READERS.readSbom, SBOMS, (sbom) => [Buffer.from(sbom), SBOM_LIMITS]),
+  rows('oci', SBOM_READERS.packSbom, SBOMS, (sbom) => [Buffer.from(sbom), SBOM_LIMITS, 'salt']),
 
   // No page formats a longer readme.
   rows('web UI', PAGE_READERS.formatReadme, READMES, (text) => [

@@ -1,7 +1,7 @@
 import { gunzipSync } from 'node:zlib'
 import type { JsonLimits } from '../../../model/json-limits.js'
 import { exceededJsonLimit } from '../../../model/json-limits.js'
-import { countExpanded, defineDocumentReaders } from '../../../runtime/content/expansion.js'
+import { countExpanded } from '../../../runtime/content/expansion.js'
 import type { Descriptor, ParsedManifest } from './image-manifest.js'
 
 export const SBOM_LIMITS = {
@@ -154,5 +154,3 @@ export function readSbom(
     return { problem: (error as Error).message }
   }
 }
-
-export const SBOM_READERS = defineDocumentReaders({ readSbom })
