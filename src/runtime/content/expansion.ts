@@ -38,7 +38,10 @@ export function countExpanded(bytes: number): void {
   if (leftBytes < 0) throw new Error('this document is too large for the main thread')
 }
 
-/** @param encoding `gzip` or `br`. Any other one counts as none @throws Error that names the limit */
+/** Its message names the limit. */
+export class TooLargeUnpacked extends Error {}
+
+/** @param encoding `gzip` or `br`. Any other one counts as none @throws TooLargeUnpacked, and the errors of zlib */
 export function unpackedText(
   bytes: Uint8Array,
   encoding = 'gzip',
@@ -55,6 +58,6 @@ export function unpackedText(
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code !== 'ERR_BUFFER_TOO_LARGE') throw cause
     countExpanded(maxOutputLength)
-    throw new Error(`its ${bytes.length} bytes unpack to more than ${bytesMax}`, { cause })
+    throw new TooLargeUnpacked(`its ${bytes.length} bytes unpack to more than ${bytesMax}`, { cause })
   }
 }

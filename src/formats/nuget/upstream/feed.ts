@@ -10,7 +10,7 @@ import type { ReachedUpstream, UpstreamResponse } from '../../../upstream/upstre
 import { UpstreamFailure } from '../../../upstream/upstream-failure.js'
 
 /** Of one answer, also unpacked. */
-const JSON_BYTES_MAX = 32 * 1024 * 1024
+export const JSON_BYTES_MAX = 32 * 1024 * 1024
 
 export const JSON_HEADERS = { accept: 'application/json', 'accept-encoding': 'gzip' } as const
 
@@ -71,9 +71,9 @@ export async function fetchFeedBody(
 }
 
 /** Static feeds keep their files compressed, and some do not say so. */
-export function feedText(body: Uint8Array): string {
+export function feedText(body: Uint8Array, bytesMax = JSON_BYTES_MAX): string {
   const isGzip = body[0] === 0x1f && body[1] === 0x8b
-  return unpackedText(body, isGzip ? 'gzip' : 'identity', JSON_BYTES_MAX)
+  return unpackedText(body, isGzip ? 'gzip' : 'identity', Math.min(bytesMax, JSON_BYTES_MAX))
 }
 
 /** It may begin with a byte order mark. */

@@ -10,7 +10,7 @@ const FEED = 'https://feed.example'
 
 /** Reads a registration whose pages all have this entry. */
 async function read(pageCount: number, entry: object) {
-  const packed = (value: object) => gzipSync(JSON.stringify(value), { level: 1 })
+  const packed = (value: object) => gzipSync(JSON.stringify(value), { level: 6 })
   const index = packed({ items: Array(pageCount).fill({ '@id': `${FEED}/page` }) })
   const page = packed({ items: [{ catalogEntry: { version: '1.0.0', ...entry } }] })
   const requests: DocumentRequests = {
@@ -33,7 +33,7 @@ test('tags are cut before they are split', async () => {
 test('the pages have one limit together for what they unpack to', async () => {
   const entry = { unread: ' '.repeat(REGISTRATION_LIMITS.baseBytes / 8) }
   expect(await read(7, entry)).toHaveLength(1)
-  await expect(read(40, entry)).rejects.toThrow(/its pages about web unpack to more than \d+ bytes/)
+  await expect(read(400, entry)).rejects.toThrow(/its pages about web unpack to more than \d+ bytes/)
 })
 
 test('and one for their dependencies and tags', async () => {
@@ -41,4 +41,13 @@ test('and one for their dependencies and tags', async () => {
   await expect(read(5, entry)).rejects.toThrow(
     `more than ${REGISTRATION_LIMITS.listEntriesMax} dependencies and tags`,
   )
+})
+
+test('a long history of versions that repeat each other is within the limit for unpacking', () => {
+  const dependencies = Array.from({ length: 60 }, (_, at) => ({ id: `Acme.Part${at}`, range: '[1.0.0, )' }))
+  const items = Array.from({ length: 1_000 }, (_, at) => ({
+    catalogEntry: { version: `1.0.${at}`, dependencyGroups: [{ dependencies }] },
+  }))
+  const page = JSON.stringify({ items })
+  expect(page.length / gzipSync(page, { level: 9 }).length).toBeLessThan(REGISTRATION_LIMITS.expansionMax)
 })

@@ -1,5 +1,5 @@
 import { entryOf, type Table, tableOf, textOf, textsOf } from '../../../archive/plain-value.js'
-import { defineDocumentReaders } from '../../../runtime/content/expansion.js'
+import { defineDocumentReaders, TooLargeUnpacked } from '../../../runtime/content/expansion.js'
 import type { DocumentRequests } from '../../../upstream/document-requests.js'
 import { jsonDocument } from '../../../upstream/document-text.js'
 import { failUnusable } from '../../../upstream/look-up.js'
@@ -14,6 +14,7 @@ import {
   addressIn,
   feedText,
   fetchFeedBody,
+  JSON_BYTES_MAX,
   parseFeedJson,
   type Resources,
   resourcesOf,
@@ -26,9 +27,12 @@ const PAGES_AT_ONCE = 8
 
 /** The limits for all pages about one package together. A limit for each page would be multiplied by their number. */
 export const REGISTRATION_LIMITS = {
-  /** They may unpack to this size plus `expansionMax` times the received bytes, up to `bytesMax`. */
-  baseBytes: 32 * 1024 * 1024,
-  expansionMax: 100,
+  /**
+   * They may unpack to this size plus `expansionMax` times the received bytes, up to `bytesMax`. gzip packs entries that only repeat each
+   * other about 130 times. More needs a short text that repeats.
+   */
+  baseBytes: 8 * 1024 * 1024,
+  expansionMax: 200,
   bytesMax: 256 * 1024 * 1024,
   /** Versions with their dependencies, frameworks and tags. */
   listEntriesMax: 1_000_000,
@@ -139,11 +143,18 @@ function parserWithTotalLimit(id: string): (body: Uint8Array) => Table {
   let allowedBytes: number = baseBytes
   let totalBytes = 0
   return (body) => {
-    const text = feedText(body)
     allowedBytes = Math.min(bytesMax, allowedBytes + expansionMax * body.length)
+    const tooLarge = (cause?: unknown) =>
+      new Error(`its pages about ${id} unpack to more than ${allowedBytes} bytes`, { cause })
+    let text: string
+    try {
+      text = feedText(body, allowedBytes - totalBytes + 1)
+    } catch (error) {
+      const isOverTotal = error instanceof TooLargeUnpacked && allowedBytes - totalBytes < JSON_BYTES_MAX
+      throw isOverTotal ? tooLarge(error) : error
+    }
     totalBytes += text.length
-    if (totalBytes > allowedBytes)
-      throw new Error(`its pages about ${id} unpack to more than ${allowedBytes} bytes`)
+    if (totalBytes > allowedBytes) throw tooLarge()
     return parseFeedJson(text)
   }
 }
