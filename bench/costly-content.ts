@@ -10,6 +10,7 @@ import { assert, defined } from '../src/model/assert.js'
 import { Ed25519Signer } from '../src/trust/signer.js'
 import { formatToken } from '../src/trust/token-text.js'
 import { type Figure, percentile, ratioFigure, valueFigure } from './figure.js'
+import { BENCH_FORMATS, publishTo } from './format-packages.js'
 import { load, openLoop } from './load.js'
 import { allocatedByTreeMib, claim, makeCluster, type NodeProcess } from './nodes.js'
 import { NpmClient, npmArchive } from './npm-client.js'
@@ -18,6 +19,7 @@ import { benchSigner } from './registration.js'
 const CALLERS = 4
 /** `QUICK=1` in the environment only shows that it runs. */
 const READS = { perSecond: 100, forMs: process.env.QUICK ? 5_000 : 30_000 }
+const ORDINARY_MS = READS.forMs / 3
 const MEMORY_SAMPLE_MS = 50
 
 /** A reader, alone and while publishers and an upstream send small content that is costly to read. */
@@ -43,6 +45,8 @@ async function measure(node: NodeProcess): Promise<Figure[]> {
   const usualMs = percentile(await openLoop(READS, read), 99)
 
   const beforeMib = allocatedByTreeMib(node.child?.pid)
+  const ordinaryMs = await besideOrdinaryPublishes(url, tokens, read)
+  const ordinaryMib = allocatedByTreeMib(node.child?.pid)
   const callers = fork(new URL('./costly-content-main.js', import.meta.url), [url, ...tokens])
   // A process of its own takes the samples, so that they do not delay the reader.
   const sampler = fork(
@@ -72,7 +76,9 @@ async function measure(node: NodeProcess): Promise<Figure[]> {
         { name: 'alone', values: [usualMs] },
         { kind: 'ratio at most', of: 3 },
       ),
+      ratioFigure('the same', 'ms', [besideMs], { name: 'beside ordinary publishes', values: [ordinaryMs] }),
       valueFigure('growth of node, gateway and workers, at its peak', peakMib - beforeMib, 'MiB', 300),
+      valueFigure('the part of it from ordinary publishes', ordinaryMib - beforeMib, 'MiB'),
       valueFigure('their memory before', beforeMib, 'MiB'),
       ...Object.entries(answers).map(([name, count]) => valueFigure(name, count, 'times')),
     ]
@@ -80,6 +86,22 @@ async function measure(node: NodeProcess): Promise<Figure[]> {
     callers.kill()
     sampler.kill()
   }
+}
+
+/** Most costly inputs end as a publish, which takes the processors too. @returns the p99 of the reader, in milliseconds */
+async function besideOrdinaryPublishes(
+  url: string,
+  tokens: readonly string[],
+  read: () => Promise<unknown>,
+): Promise<number> {
+  const publishing = tokens.map((token, caller) => {
+    const client = new NpmClient(url, token)
+    return load({ inFlight: 1, forMs: ORDINARY_MS }, async (n) =>
+      publishTo(client, await BENCH_FORMATS.go.make('ours', `team${caller}`, `n${n}`)),
+    )
+  })
+  const [latenciesMs] = await Promise.all([openLoop({ ...READS, forMs: ORDINARY_MS }, read), ...publishing])
+  return percentile(latenciesMs, 99)
 }
 
 async function ask<Answer>(child: ChildProcess, question: string): Promise<Answer> {

@@ -270,7 +270,7 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
     title: 'Beside content that is costly to read',
     about:
       'One round. For 30 s, four accounts send one node Go zips with a deep path or a huge `go.mod`, POMs with a loop of parents, and large SBOMs. They also ask for NuGet packages ' +
-      'whose pages at an upstream unpack to 550 MiB. A reader asks 100 times a second. Memory is sampled every 50 ms, without mapped files.',
+      'whose pages at an upstream unpack to 550 MiB. Before that, they publish ordinary modules for 10 s. A reader asks 100 times a second. Memory is sampled every 50 ms, without mapped files.',
     measure: costlyContent,
   },
   resolve: {

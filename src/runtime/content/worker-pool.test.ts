@@ -1,5 +1,5 @@
 import { hash, randomBytes } from 'node:crypto'
-import { expect, test, vi } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { workerFile } from '../../../test/workers/bundled-worker.js'
 import { FAULTY_READERS } from '../../../test/workers/faulty-readers.js'
 import { isRunning } from '../process-identity.js'
@@ -182,4 +182,22 @@ test('the budget grows with the content', () => {
     { processorMs: 25_000, memoryBytes: 1_280 * MIB },
     { processorMs: 160_000, memoryBytes: 2_048 * MIB },
   ])
+})
+
+test('a task starts beside another only once that has had its head start', async () => {
+  vi.useFakeTimers()
+  onTestFinished(() => void vi.useRealTimers())
+  const queue = new FairQueue(2, 1_000)
+  const finish = new Map<string, () => void>()
+  for (const sender of 'abc')
+    void queue.run(sender, () => new Promise<void>((end) => finish.set(sender, end)))
+  const startedAfter = async (ms: number) => {
+    await vi.advanceTimersByTimeAsync(ms)
+    return [...finish.keys()].join('')
+  }
+  expect(await startedAfter(999)).toBe('a')
+  finish.get('a')?.()
+  expect(await startedAfter(0)).toBe('ab')
+  expect(await startedAfter(999)).toBe('ab')
+  expect(await startedAfter(1)).toBe('abc')
 })

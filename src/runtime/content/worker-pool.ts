@@ -12,6 +12,8 @@ import { WorkerProcess } from './worker-process.js'
 export const POOL_LIMITS = {
   /** For archives, and as many for documents. A sender has one of each at most. */
   workersMax: 2,
+  /** A second worker costs memory, and on a small machine the processor of the main thread. So it serves only beside a job that takes longer. */
+  headStartMs: 2_000,
   /** A worker without a job is ended after this time. */
   idleMs: 30_000,
   /** Content that ran past its budget is refused for this long without another try. */
@@ -31,8 +33,8 @@ export interface WorkerPoolParts {
 export class WorkerPool implements ContentPool, AsyncDisposable {
   /** A large archive takes many seconds, and no install must wait for that. */
   readonly #queues = {
-    files: new FairQueue(POOL_LIMITS.workersMax),
-    documents: new FairQueue(POOL_LIMITS.workersMax),
+    files: new FairQueue(POOL_LIMITS.workersMax, POOL_LIMITS.headStartMs),
+    documents: new FairQueue(POOL_LIMITS.workersMax, POOL_LIMITS.headStartMs),
   }
   readonly #workers = new Set<WorkerProcess>()
   /** Each has the timer that ends it. */

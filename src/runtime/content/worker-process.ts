@@ -14,7 +14,7 @@ import {
 
 const MIB = 1024 * 1024
 /** Requests and heartbeats go first, yet do not starve a worker. */
-const NICENESS = 5
+const NICENESS = 10
 /** A worker that has more after a job is ended, which returns its memory at once. */
 const REUSED_BYTES_MAX = 256 * MIB
 /** V8 collects garbage early, because that counts against the budget too. */
