@@ -4,28 +4,36 @@ import { MarketplaceError } from '../../model/error.js'
 import { FORMATS } from '../../model/format.js'
 import type { Namespace } from '../../model/package-id.js'
 import { type CommandContext, signerOfToken } from '../command-context.js'
-import { formatOfTool, setupOf, type Tool } from './tool-files.js'
+import { formatOfTool, setupOf, type Tool, type ToolPlace } from './tool-files.js'
 
 const ANSWER_MS_MAX = 5_000
 
+/** What the settings of a tool may need to know about the registry. */
+type RegistryAnswer = Pick<ToolPlace, 'ownNames' | 'hasUpstream'>
+
 /**
- * Returns the reserved patterns and the packages of the registry in the format of a tool, if its settings need them. Undefined if the registry
- * does not tell.
+ * Asks the registry for what the setup of a tool needs: whether it has an upstream of the format, and its reserved patterns and packages.
+ * The answer is empty if the registry does not tell.
  * @param token to ask with, in place of the login
  */
-export async function ownNamesFor(
+export async function askRegistry(
   context: CommandContext,
   tool: Tool,
   url: string,
   token: string | undefined,
-): Promise<string[] | undefined> {
-  if (!setupOf(tool).needsOwnNames) return undefined
-  const prefix = FORMATS[formatOfTool(tool)].qualifiedName('')
-  const ask = async ({ upstreams, registry }: MarketplaceClient) => {
-    const { reserved } = await upstreams.list()
-    const packages = await allEntries((page) => registry.listPackages(`${prefix}*` as Namespace, page))
+): Promise<RegistryAnswer> {
+  const { needsOwnNames, needsUpstream } = setupOf(tool)
+  if (!needsOwnNames && !needsUpstream) return {}
+  const format = formatOfTool(tool)
+  const prefix = FORMATS[format].qualifiedName('')
+  const ask = async (client: MarketplaceClient): Promise<RegistryAnswer> => {
+    const { upstreams, reserved } = await client.upstreams.list()
+    const hasUpstream = upstreams.some(({ protocol }) => protocol === format)
+    if (!needsOwnNames) return { hasUpstream }
+    const packages = await allEntries((page) => client.registry.listPackages(`${prefix}*` as Namespace, page))
     const names: string[] = [...reserved, ...packages.map(({ id }) => id.name)]
-    return names.filter((name) => name.startsWith(prefix)).map((name) => name.slice(prefix.length))
+    const ownNames = names.filter((name) => name.startsWith(prefix)).map((name) => name.slice(prefix.length))
+    return { hasUpstream, ownNames }
   }
   try {
     const there = context.hasCluster ? context : context.at(url)
@@ -33,7 +41,7 @@ export async function ownNamesFor(
     const { clusterId } = await there.greet(ANSWER_MS_MAX)
     return await there.withIdentity({ signer: signerOfToken(token, '--token'), clusterId }, ask)
   } catch (error) {
-    if (error instanceof MarketplaceError) return undefined
+    if (error instanceof MarketplaceError) return {}
     throw error
   }
 }

@@ -25,7 +25,7 @@ import { home, userFolder } from '../user-folder.js'
 import { askTool } from './ask-tool.js'
 import { authorityFor, defaultUrl, URL_DEFAULT, warningAboutDefault } from './default-address.js'
 import { isSameAddress } from './other-settings.js'
-import { ownNamesFor } from './own-names.js'
+import { askRegistry } from './own-names.js'
 import { projectFolder, usesOldPnpm, usesYarn1 } from './project-folder.js'
 import { copyIfReplaced } from './replaced-files.js'
 import { editFile, linesOf, readSetting, type SettingsFile } from './settings-file.js'
@@ -131,7 +131,7 @@ async function setup(
     env,
     isForAllCrates,
     isOldPnpm,
-    ownNames: await ownNamesFor(context, tool, url, options.token),
+    ...(await askRegistry(context, tool, url, options.token)),
     ...authorityFor(configured, url),
   }
   const files = toolFiles(tool, place)

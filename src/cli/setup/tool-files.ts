@@ -29,6 +29,8 @@ export interface ToolPlace {
   readonly isOldPnpm?: boolean
   /** The reserved patterns and the packages of this registry in the format, without its prefix. Absent if it was not asked, or failed. */
   readonly ownNames?: readonly string[] | undefined
+  /** Whether the registry has an upstream of the tool's format. Absent if it was not asked, or did not tell. */
+  readonly hasUpstream?: boolean | undefined
   /** File of the private CA of the gateway. */
   readonly authority?: string | undefined
   /** Whether the user has a private CA that may be for other servers only. */
@@ -66,6 +68,8 @@ export interface FormatSetup {
   readonly paths: readonly string[]
   /** Whether its settings list the names that are not public. */
   readonly needsOwnNames?: true
+  /** Whether its files or notes depend on {@link ToolPlace.hasUpstream}. */
+  readonly needsUpstream?: true
   /** Asks the installed tool which registries it will use. */
   readonly ask?: Question
   /** Further tools whose token one of these takes in a registry without accounts. */

@@ -17,6 +17,7 @@ export const GO_SETUP: FormatSetup = {
   sharing: ['go'],
   paths: [GO.basePath],
   needsOwnNames: true,
+  needsUpstream: true,
   manifest: 'go.mod',
   workspaceMembers: () => undefined,
   files: goFiles,
