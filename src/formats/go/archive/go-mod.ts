@@ -4,6 +4,13 @@ export interface GoMod {
   /** The version of the language, such as `1.24.0`. */
   readonly go: string | undefined
   readonly requirements: readonly Requirement[]
+  readonly retractions: readonly Retraction[]
+}
+
+/** The versions from `low` to `high`, with both. */
+export interface Retraction {
+  readonly low: string
+  readonly high: string
 }
 
 export interface Requirement {
@@ -32,6 +39,7 @@ export function decodeGoMod(bytes: Uint8Array): string {
 export function readGoMod(text: string): GoMod {
   const first = new Map<string, string | undefined>()
   const requirements: Requirement[] = []
+  const retractions: Retraction[] = []
   let block: string | undefined
   for (const line of firstLines(text)) {
     const tokens: string[] = line.slice(0, LINE_LENGTH_MAX).match(TOKEN) ?? []
@@ -41,15 +49,17 @@ export function readGoMod(text: string): GoMod {
       block = tokens.at(-1) === '(' ? tokens[0] : undefined
       continue
     }
-    const [directive = '', value, version] = [
-      ...(block === undefined ? [] : [block]),
-      ...tokens.map(unquoted),
-    ]
+    const [directive = '', ...values] = [...(block === undefined ? [] : [block]), ...tokens.map(unquoted)]
+    const [value, version] = values
     if (!first.has(directive)) first.set(directive, value)
     if (directive === 'require' && value !== undefined && version !== undefined)
       requirements.push({ path: value, version, isIndirect: /^\/\/\s*indirect\b/.test(comment ?? '') })
+    if (directive === 'retract') {
+      const [low, high] = values.join(' ').match(/v[\w.+-]+/g) ?? []
+      if (low !== undefined) retractions.push({ low, high: high ?? low })
+    }
   }
-  return { module: first.get('module'), go: first.get('go'), requirements }
+  return { module: first.get('module'), go: first.get('go'), requirements, retractions }
 }
 
 function firstLines(text: string): string[] {

@@ -9,6 +9,7 @@ test('a go.mod may quote its names, and have blocks and comments', () => {
   expect(readGoMod(text)).toEqual({
     module: 'a.org/b',
     go: '1.24.0',
+    retractions: [],
     requirements: [
       { path: 'c.org/d', version: 'v1.0.0', isIndirect: false },
       { path: 'e.org/f', version: 'v0.1.0', isIndirect: true },

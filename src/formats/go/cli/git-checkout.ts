@@ -1,20 +1,22 @@
-import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { mkdir, open, realpath, writeFile } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
-import { promisify } from 'node:util'
 import { fileOfHandle } from '../../../archive/stored-file.js'
 import { ZipArchive } from '../../../archive/zip-file.js'
-import { MarketplaceError } from '../../../model/error.js'
+import { undefinedOn } from '../../../model/error.js'
 import { GO_MOD, MODULE_LIMITS } from '../archive/module-files.js'
-import { GO_VERSIONS, isCanonical } from '../model/go-versions.js'
 import { majorOfPath } from '../model/module-path.js'
+import { type Env, type GitOptions, gitBytes, gitFailed, runGit } from './git-command.js'
 import type { TreeFile } from './module-tree.js'
 
-const OUTPUT_BYTES_MAX = 256 * 1024 * 1024
 const LICENSE = 'LICENSE'
+const PARTIAL_CLONE_HELP =
+  'this partial clone lacks files of that commit. Make its remote reachable, or publish from a whole clone'
 
-type Env = Readonly<Record<string, string | undefined>>
+export const REMOTE_LIMITS = {
+  /** For the list of its tags. */
+  answerMsMax: 20_000,
+} as const
 
 /** The files of a commit. They can be read until it is disposed of. */
 export interface CommitTree extends AsyncDisposable {
@@ -56,22 +58,51 @@ export class GitCheckout {
       : this.subfolder
   }
 
-  /** Lists the versions that the commit in the checkout is tagged with, the lowest first. */
-  async taggedVersions(module: string) {
-    const prefix = this.tagPrefix(module)
-    const tags = (await this.#git('tag', '--points-at', 'HEAD')).split('\n')
-    const versions = tags.filter((tag) => tag.startsWith(prefix)).map((tag) => tag.slice(prefix.length))
-    return versions.filter(isCanonical).sort(GO_VERSIONS.compare)
+  /** Lists the tags: all, those of a commit, or those of a commit and its ancestors. */
+  async tags(...filter: [] | ['--points-at' | '--merged', string]): Promise<string[]> {
+    return linesOf(await this.#git('for-each-ref', '--format=%(refname:strip=2)', ...filter, 'refs/tags'))
+  }
+
+  /** Returns the commit of each tag in the repository that this one is a clone of. Undefined if that does not answer. */
+  async remoteTags(): Promise<ReadonlyMap<string, string> | undefined> {
+    const remotes = linesOf(await this.#git('remote'))
+    const remote = remotes.includes('origin') ? 'origin' : remotes[0]
+    if (remote === undefined) return new Map()
+    const env = { ...this.env, GIT_TERMINAL_PROMPT: '0' }
+    const asking = runGit(this.folder, env, ['ls-remote', '--tags', remote], {
+      waitMsMax: REMOTE_LIMITS.answerMsMax,
+    })
+    const listing = await asking.catch(undefinedOn('FILE_INVALID'))
+    if (listing === undefined) return undefined
+    // An annotated tag has a second line, which ends with ^{} and names its commit.
+    const lines = listing.matchAll(/^(\w+)\trefs\/tags\/([^^\n]+)/gm)
+    return new Map(Array.from(lines, ([, commit = '', tag = '']) => [tag, commit]))
+  }
+
+  /** Whether the clone lacks older commits. */
+  async isShallow(): Promise<boolean> {
+    return (await this.#git('rev-parse', '--is-shallow-repository')).trim() === 'true'
   }
 
   /** Returns the hash of a commit; undefined if there is none of this name. */
   async commit(name: string): Promise<string | undefined> {
-    return (await this.#git('rev-list', '--max-count=1', '--ignore-missing', name, '--')).trim() || undefined
+    if (/^[-^]/.test(name)) return undefined
+    const args = ['rev-parse', '--verify', '--quiet', `${name}^{commit}`]
+    return (await runGit(this.folder, this.env, args, { mayFindNothing: true })).trim() || undefined
   }
 
-  /** Returns the text of the module's `go.mod` in a commit; undefined if it has none. */
-  async goMod(commit: string): Promise<string | undefined> {
-    return (await this.#blob(commit, this.subfolder + GO_MOD))?.toString()
+  /** Returns when a commit was made, by the clock of its committer. */
+  async commitTime(commit: string): Promise<Date> {
+    const line = await this.#git('rev-list', '--max-count=1', '--timestamp', commit, '--')
+    return new Date(Number.parseInt(line, 10) * 1_000)
+  }
+
+  /**
+   * Returns the text of a `go.mod` in a commit; undefined if it has none.
+   * @param folder from the top of the repository: empty, or with a slash at the end
+   */
+  async goMod(commit: string, folder = this.subfolder): Promise<string | undefined> {
+    return (await this.#blob(commit, folder + GO_MOD))?.toString()
   }
 
   async hasChanges(): Promise<boolean> {
@@ -80,18 +111,12 @@ export class GitCheckout {
 
   /** Returns the regular files of the module in a commit, with the bytes that Go gets from the repository. @param scratch an empty folder */
   async tree(commit: string, scratch: string): Promise<CommitTree> {
+    await this.#fetchMissingFiles(commit)
     const listing = await this.#git('ls-tree', '-r', '-z', '--full-name', commit, '.')
     // All other modes are those of links and submodules.
     const regular = new Set(
       listing.split('\0').flatMap((line) => /^100\d{3} [^\t]*\t(.*)$/s.exec(line)?.[1] ?? []),
     )
-    if (!regular.has(this.subfolder + GO_MOD))
-      throw new MarketplaceError({
-        reason: 'FILE_INVALID',
-        field: 'PATH',
-        message: `the commit ${commit.slice(0, 12)} has no ${this.subfolder}${GO_MOD}`,
-        help: 'commit the module first: only what is committed is published',
-      })
     const handle = await open(await this.#archive(commit, scratch))
     const zip = await ZipArchive.open(await fileOfHandle(handle))
     const files = [...zip.entries()]
@@ -112,6 +137,40 @@ export class GitCheckout {
         ? []
         : await this.#topLicense(commit)
     return { files: [...files, ...inherited], [Symbol.asyncDispose]: () => handle.close() }
+  }
+
+  /** A partial clone fetches a file when it is needed, but the repository that borrows its objects cannot. So this fetches them before. */
+  async #fetchMissingFiles(commit: string): Promise<void> {
+    const remote = await this.#promisorRemote()
+    if (remote === undefined) return
+    const git = (args: readonly string[], options: GitOptions = {}) =>
+      runGit(this.folder, this.env, args, { ...options, help: PARTIAL_CLONE_HELP })
+    // This also fetches the folders of the commit, if the clone has none.
+    const listing = await git(['ls-tree', '-r', '-z', '--full-tree', commit])
+    const objects = await git(['rev-list', '--objects', '--missing=print', `${commit}^{tree}`])
+    const missing = new Set(objects.match(/(?<=^\?)\w+/gm))
+    const wanted = new Set<string>()
+    for (const line of listing.split('\0')) {
+      const [, blob = '', path = ''] = /^\d+ blob (\w+)\t(.*)$/s.exec(line) ?? []
+      const isNeeded = path.startsWith(this.subfolder) || /(^|\/)\.gitattributes$/.test(path)
+      if (isNeeded && missing.has(blob)) wanted.add(blob)
+    }
+    if (wanted.size === 0) return
+    const options = ['--no-tags', '--no-write-fetch-head', '--recurse-submodules=no', '--filter=blob:none']
+    await git(['fetch', ...options, '--stdin', remote], {
+      // Otherwise git tells the remote that it has these commits, and gets none of their files.
+      settings: ['-c', 'fetch.negotiationAlgorithm=noop'],
+      input: `${[...wanted].join('\n')}\n`,
+    })
+  }
+
+  /** Returns the remote that has what a partial clone lacks; undefined in a whole clone. */
+  async #promisorRemote(): Promise<string | undefined> {
+    const args = ['config', '--get-regexp', '^(remote\\..*\\.promisor|extensions\\.partialclone)$']
+    const settings = await runGit(this.folder, this.env, args, { mayFindNothing: true })
+    const [, named, older] =
+      /^(?:remote\.(.+)\.promisor true|extensions\.partialclone (.+))$/m.exec(settings) ?? []
+    return named ?? older
   }
 
   /**
@@ -151,7 +210,9 @@ export class GitCheckout {
       'core.eol=lf',
     ]
     const only = this.subfolder === '' ? [] : [this.subfolder]
-    await runGit(scratch, env, ['archive', '--format=zip', '-0', '--output', path, commit, ...only], settings)
+    await runGit(scratch, env, ['archive', '--format=zip', '-0', '--output', path, commit, ...only], {
+      settings,
+    })
     return path
   }
 
@@ -163,8 +224,12 @@ export class GitCheckout {
 
   /** @param path from the top of the repository */
   async #blob(commit: string, path: string): Promise<Buffer | undefined> {
-    const [, blob] = /^\d+ blob (\w+)\t/.exec(await this.#git('ls-tree', '--full-tree', commit, path)) ?? []
-    return blob === undefined ? undefined : gitBytes(this.folder, this.env, ['cat-file', 'blob', blob])
+    const options = (await this.#promisorRemote()) === undefined ? {} : { help: PARTIAL_CLONE_HELP }
+    const entry = await runGit(this.folder, this.env, ['ls-tree', '--full-tree', commit, path], options)
+    const [, blob] = /^\d+ blob (\w+)\t/.exec(entry) ?? []
+    return blob === undefined
+      ? undefined
+      : gitBytes(this.folder, this.env, ['cat-file', 'blob', blob], options)
   }
 
   #git(...args: string[]): Promise<string> {
@@ -176,32 +241,6 @@ function isInCheckout(folder: string): boolean {
   return existsSync(join(folder, '.git')) || (dirname(folder) !== folder && isInCheckout(dirname(folder)))
 }
 
-async function runGit(...parameters: Parameters<typeof gitBytes>): Promise<string> {
-  return (await gitBytes(...parameters)).toString()
-}
-
-async function gitBytes(
-  cwd: string,
-  env: Env,
-  args: readonly string[],
-  settings: readonly string[] = [],
-): Promise<Buffer> {
-  try {
-    const options = { cwd, env, encoding: 'buffer', maxBuffer: OUTPUT_BYTES_MAX } as const
-    return (await promisify(execFile)('git', [...settings, ...args], options)).stdout
-  } catch (cause) {
-    const { code, stderr } = cause as { code?: unknown; stderr?: Buffer }
-    const why = code === 'ENOENT' ? 'it is not installed' : String(stderr).trim().split('\n', 1)[0]
-    throw gitFailed(args[0] ?? '', why || `exit code ${code}`, cause)
-  }
-}
-
-function gitFailed(command: string, why: string, cause?: unknown): MarketplaceError {
-  return new MarketplaceError({
-    reason: 'FILE_INVALID',
-    field: 'PATH',
-    message: `the module is in a checkout, and \`git ${command}\` failed: ${why}`,
-    help: 'make git work there. Without it, files that are not committed would be published',
-    cause,
-  })
+function linesOf(text: string): string[] {
+  return text.split('\n').filter((line) => line !== '')
 }

@@ -10,17 +10,17 @@ import { looksLikeCredentials } from '../../../cli/packages/credential-name.js'
 import type { PublishOptions } from '../../../cli/packages/publish.js'
 import { publishFiles } from '../../../cli/packages/publish-files.js'
 import { readVersionFile, type VersionFile } from '../../../cli/packages/version-file.js'
-import { MarketplaceError, undefinedOn } from '../../../model/error.js'
+import { undefinedOn } from '../../../model/error.js'
 import { parsePackageRef } from '../../../model/package-id.js'
 import type { Version } from '../../../model/version.js'
 import { readGoMod } from '../archive/go-mod.js'
 import { GO_MOD, packedFiles } from '../archive/module-files.js'
 import { checkModuleId, inspectModule, readModuleZip } from '../archive/module-zip.js'
 import { fileName, GO } from '../model/go-format.js'
-import { GO_VERSIONS, majorProblem } from '../model/go-versions.js'
-import { majorOfPath } from '../model/module-path.js'
+import { GO_VERSIONS, isPseudoVersion } from '../model/go-versions.js'
 import { GitCheckout } from './git-checkout.js'
 import { filesInFolder, type TreeFile } from './module-tree.js'
+import { chooseVersion, invalid } from './version-choice.js'
 
 /** Most files that a warning lists. */
 const FILES_NAMED_MAX = 10
@@ -32,7 +32,10 @@ interface GoOptions extends PublishOptions {
 
 export const GO_PUBLISHER: FormatPublisher = {
   addOptions(command) {
-    command.option('--version <version>', 'Version of a Go module, such as v1.2.3 (default: its git tag)')
+    command.option(
+      '--version <version>',
+      'Version of a Go module, such as v1.2.3, or a commit (default: the tag of your commit, else its pseudo-version)',
+    )
   },
   async publish(context, paths, options: GoOptions) {
     const [path = ''] = paths
@@ -78,16 +81,14 @@ async function publishFolder(context: CommandContext, folder: string, options: G
   if (current === undefined)
     throw invalid('PATH', `${join(folder, GO_MOD)} names no module`, 'run `go mod edit -module PATH`')
   const checkout = await GitCheckout.of(folder, context.shell.env)
-  const version =
-    options.version === undefined
-      ? await taggedVersion(checkout, current)
-      : GO_VERSIONS.parse(options.version, '--version')
-  const module = checkout === undefined ? current : await moduleAtTag(checkout, current, version)
+  const { output } = context
+  const choice = checkout && (await chooseVersion({ checkout, current, output }, options.version))
+  const version = choice?.version ?? versionOfFolder(context, current, options.version)
+  const module = choice?.commit.module ?? current
   checkModuleId(module, version)
   const scratch = await mkdtemp(join(tmpdir(), 'ggen-market-go-'))
   try {
-    await using tree =
-      checkout && (await checkout.tree(await commitOf(context, checkout, current, version), scratch))
+    await using tree = choice && (await checkout?.tree(choice.commit.hash, scratch))
     const files = await withoutOmitted(tree?.files ?? (await filesInFolder(folder)))
     tellAbout(context, files, options)
     const path = join(scratch, 'module.zip')
@@ -99,71 +100,18 @@ async function publishFolder(context: CommandContext, folder: string, options: G
   }
 }
 
-/** @throws INVALID_ARGUMENT unless the commit has exactly one tag for the module */
-async function taggedVersion(checkout: GitCheckout | undefined, module: string): Promise<Version> {
-  const tagged =
-    (await checkout?.commit('HEAD')) === undefined ? [] : ((await checkout?.taggedVersions(module)) ?? [])
-  const fitting = tagged.filter((version) => majorProblem(module, version) === undefined)
-  // The check of the version says what is wrong with one that does not fit.
-  const [version, ...others] = fitting.length > 0 ? fitting : tagged.slice(-1)
-  if (version !== undefined && others.length === 0) return version
-  if (version !== undefined)
+/** Returns the version for a folder that is in no commit. @throws INVALID_ARGUMENT, INVALID_VERSION */
+function versionOfFolder({ output }: CommandContext, module: string, wanted: string | undefined): Version {
+  if (wanted === undefined)
     throw invalid(
       '--version',
-      `this commit is tagged as ${fitting.join(' and ')}`,
-      'choose one with --version',
+      `${module} needs a version, and the folder is in no git commit`,
+      'name one, such as --version v1.2.3',
     )
-  const where =
-    checkout === undefined
-      ? 'the folder is in no git commit'
-      : `this commit has no tag such as ${checkout.tagPrefix(module)}v1.2.3`
-  throw invalid('--version', `${module} needs a version, and ${where}`, 'name one, such as --version v1.2.3')
-}
-
-/**
- * Returns the path that the module had at the tag of a version. That of an older major version ends differently.
- * @throws INVALID_ARGUMENT if it was another module then
- */
-async function moduleAtTag(checkout: GitCheckout, current: string, version: Version): Promise<string> {
-  const tag = checkout.tagPrefix(current) + version
-  const commit = await checkout.commit(`refs/tags/${tag}`)
-  const goMod = commit === undefined ? undefined : await checkout.goMod(commit)
-  const { module = current } = readGoMod(goMod ?? '')
-  if (withoutMajor(module) === withoutMajor(current) && majorProblem(module, version) === undefined)
-    return module
-  if (module === current) return current
-  throw invalid(
-    '--version',
-    `at the tag ${tag}, ${GO_MOD} names the module ${module}, and in your checkout ${current}`,
-    `commit your ${GO_MOD}, and tag that commit. To publish ${module}, check out ${tag}`,
-  )
-}
-
-function withoutMajor(module: string): string {
-  return majorOfPath(module) === undefined ? module : module.replace(/[./]v\d+(-unstable)?$/, '')
-}
-
-/** The tag of a version decides, so that its hash is the one that Go gets from the repository. */
-async function commitOf(
-  { output }: CommandContext,
-  checkout: GitCheckout,
-  module: string,
-  version: Version,
-): Promise<string> {
-  const tag = checkout.tagPrefix(module) + version
-  const [tagged, head] = [await checkout.commit(`refs/tags/${tag}`), await checkout.commit('HEAD')]
-  if (tagged !== undefined && tagged !== head) {
-    output.note(`the tag ${tag} is at another commit than your checkout. That commit is packed`)
-    return tagged
-  }
-  if (head === undefined)
-    throw invalid(
-      'PATH',
-      'the repository has no commit',
-      'commit the module first: only what is committed is published',
-    )
-  if (await checkout.hasChanges()) output.note('warning: changes that are not committed are left out')
-  return head
+  const version = GO_VERSIONS.parse(wanted, '--version')
+  if (isPseudoVersion(version))
+    output.note(`warning: ${version} names a commit, but the folder is in none. It is packed as it is`)
+  return version
 }
 
 async function withoutOmitted(files: readonly TreeFile[]): Promise<TreeFile[]> {
@@ -180,8 +128,4 @@ function tellAbout({ output }: CommandContext, files: readonly TreeFile[], { dry
     output.note(
       `warning: these files look like credentials: ${secrets.slice(0, FILES_NAMED_MAX).join(', ')}${more}`,
     )
-}
-
-function invalid(field: string, message: string, help: string): MarketplaceError {
-  return new MarketplaceError({ reason: 'INVALID_ARGUMENT', field, message, help })
 }
