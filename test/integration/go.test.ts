@@ -57,6 +57,32 @@ describe('hosted', () => {
     expect(await get(`${path}/@latest`)).toContain(recent)
   })
 
+  test('a commit is found by its hash, short or whole, at its highest pseudo-version that is not yanked', async () => {
+    const path = 'own.example/hashes'
+    const [low, high] = ['v0.0.0-20260101120000-abcdef123456', 'v1.0.1-0.20260101120000-abcdef123456']
+    for (const version of [low, high, 'v0.0.0-20260102120000-abcdef1fffff']) await put(path, version)
+    for (const hash of ['abcdef12', 'abcdef123456', 'abcdef123456'.padEnd(40, '7')])
+      expect(await get(`${path}/@v/${hash}.info`)).toContain(`"${high}"`)
+    expect(await get(`${path}/@v/abcdef1.info`)).toMatch(/^404 2 commits .*more digits/)
+    expect(await get(`${path}/@v/1234567.info`)).toMatch(/^404 .*if the commit has a tag/)
+    await site.command(`yank go:${path}@${high}`)
+    expect(await get(`${path}/@v/abcdef12.info`)).toContain(`"${low}"`)
+    await site.command(`yank go:${path}@${low}`)
+    expect(await get(`${path}/@v/abcdef12.info`)).toContain(`"${high}"`)
+  })
+
+  test('the commit of a restricted module looks to others like that of a missing one', async () => {
+    const path = 'closed.example/web'
+    await put(path, 'v0.0.0-20260101120000-abcdef123456')
+    const reader = (await site.command('token create outsider --service --role reader')).token
+    const ask = (module: string) =>
+      site.said(`/go/${module}/@v/abcdef1.info`, { headers: { authorization: `Bearer ${reader}` } })
+    expect(await ask(path)).toMatch(/^200/)
+    await site.command('access restrict go:closed.example/*')
+    expect(await ask(path)).toMatch(/^404/)
+    expect(await ask(path)).toBe((await ask('closed.example/none')).replaceAll('/none', '/web'))
+  })
+
   test('code without a go.mod gets the one that Go assumes, and can be incompatible', async () => {
     const [path, version] = ['own.example/old', 'v2.0.0+incompatible']
     expect(await put(path, version, moduleZipOf(path, version, { 'go.mod': undefined }))).toBe('201 ')
@@ -230,7 +256,7 @@ describe('cached', () => {
     asked.length = 0
     for (const host of ['early', 'reserved', 'restricted'].map((word) => `${word}.example`)) {
       for (const path of [host, `${host}/team`, `${host}/team/web/internal`, `${host}/team/web/v2`])
-        for (const end of ['@v/list', '@latest', '@v/v1.0.0.info', '@v/main.info'])
+        for (const end of ['@v/list', '@latest', '@v/v1.0.0.info', '@v/main.info', '@v/abcdef1.info'])
           expect(await status(`${path}/${end}`), `${path}/${end}`).toBe(404)
       for (const path of [`${host}/team/web`, `${host}/team/web/v2`])
         expect(await get(`sumdb/sum.golang.org/lookup/${path}@v1.0.0`)).toMatch(/^404 .*GONOSUMDB/)
