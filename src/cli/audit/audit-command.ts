@@ -92,6 +92,7 @@ async function audit(
       ),
     ],
   )
+  if (lock.unlisted !== undefined) output.note(`not looked at: ${lock.unlisted}`)
   for (const other of found.others) output.note(`not looked at: ${other}`)
   if (severe.length + withdrawn.length > 0) throw new ToldInResult(EXIT.verification)
 }

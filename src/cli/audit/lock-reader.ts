@@ -21,6 +21,8 @@ export interface ProjectLock {
   readonly consulted?: readonly UsedVersion[] | undefined
   /** Number of packages that no registry knows: links, files and repositories. */
   readonly leftOut: number
+  /** What a build uses beside the packages in the lock, and why an audit cannot see it. */
+  readonly unlisted?: string | undefined
   /** Only in `ggen-market.lock`: packages that this registry has itself. */
   readonly own: readonly LockedPackage[]
 }

@@ -34,6 +34,10 @@ export function readNetrc(text: string, [host, login]: FileSetting['at']): strin
   return fields?.get('login')?.value === login ? fields?.get('password')?.value : undefined
 }
 
+export function hasNetrcEntry(text: string, host: string): boolean {
+  return entriesOf(text).some(({ machine }) => machine === host)
+}
+
 export const NETRC: FileFormat = {
   edit: editNetrc,
   read: readNetrc,

@@ -9,6 +9,8 @@ export interface Evidence {
   readonly isWritten: boolean
   readonly otherSettings: readonly OtherSetting[]
   readonly staleLocks: readonly StaleLock[]
+  /** Further warnings. */
+  readonly problems?: readonly string[] | undefined
   /** Absent if the tool was not asked. */
   readonly answer: ToolAnswer | undefined
 }
@@ -38,6 +40,7 @@ export function verdictOf(evidence: Evidence): Verdict {
       : [`${tool} says that it ${isUsed ? 'also ' : ''}uses ${others.join(', ')}`]),
     ...settings.map((each) => warningAbout(tool, each)),
     ...staleLocks.map(({ path, command }) => `${path} was made with another registry. Renew it: ${command}`),
+    ...(evidence.problems ?? []),
   ]
   const uses = !isUsed ? 'not' : failure !== undefined ? 'unknown' : isMixed ? 'also' : 'only'
   return { uses, askedTool: named !== undefined, warnings }

@@ -204,8 +204,8 @@ async function check(context: CommandContext, tool: Tool, place: ToolPlace, file
   const isMissing = verdict.uses === 'not' && !effects.includes('wins')
   const advice = isMissing ? 'to set it up, run this command without --check' : undefined
   tell(context, [...warningsOf(verdict), advice])
-  if (verdict.uses !== 'only' || staleLocks.length > 0 || effects.includes('token'))
-    throw new ToldInResult(EXIT.conflict)
+  const hasProblem = effects.includes('token') || files.problems?.().some(({ failsCheck }) => failsCheck)
+  if (verdict.uses !== 'only' || staleLocks.length > 0 || hasProblem) throw new ToldInResult(EXIT.conflict)
 }
 
 async function verify(tool: Tool, place: ToolPlace, files: ToolFiles): Promise<Verdict> {
@@ -219,6 +219,7 @@ async function verify(tool: Tool, place: ToolPlace, files: ToolFiles): Promise<V
     isWritten: isSameAddress(written ?? '', registry),
     otherSettings: files.otherSettings(),
     staleLocks,
+    problems: files.problems?.().map(({ warning }) => warning),
     answer: await askTool(tool, place, registry),
   })
 }

@@ -37,6 +37,12 @@ export interface ToolPlace {
   readonly mayNeedAuthority?: boolean
 }
 
+/** Something that `setup` cannot mend. Both `setup` and `setup --check` warn of it. */
+export interface SetupProblem {
+  readonly warning: string
+  readonly failsCheck: boolean
+}
+
 /** The files of a tool that point it at the registry. */
 export interface ToolFiles {
   readonly registry: string
@@ -56,6 +62,8 @@ export interface ToolFiles {
   readonly beside: readonly FileSetting[]
   /** Reads the other places in which the tool finds a registry. Call it after the files have changed. */
   otherSettings(): OtherSetting[]
+  /** Reads what else keeps builds from working with the registry. Call it after the files have changed. */
+  problems?(): SetupProblem[]
   readonly staleLocks?: readonly StaleLock[]
   /** What the user has to know or do. */
   readonly notes?: readonly string[]
