@@ -112,6 +112,11 @@ describe('hosted', () => {
     expect(await get(`${bad}/@v/list`)).toMatch(/^404/)
   })
 
+  test('an audit of go.sum says that it has not looked at the standard library', async () => {
+    writeFileSync(join(site.work, 'go.sum'), '')
+    expect((await site.run('audit go.sum')).out).toContain("not looked at: Go's standard library")
+  })
+
   test('--version belongs to `publish`, and is a mistake for other packages and commands', async () => {
     mkdirSync(join(site.work, 'module'))
     writeFileSync(join(site.work, 'module/go.mod'), 'module "own.example/Folder"\n')

@@ -3,6 +3,9 @@ import { LockProblem, type LockReader, type UsedVersion } from '../../../cli/aud
 import { type FileKind, fileName } from '../model/go-format.js'
 
 const LINE = /^(\S+)\s+(v[^\s/]+)(\/go\.mod)?\s+h\d+:\S+$/
+/** The lines `go` and `toolchain` of a `go.mod` are lower bounds: a newer Go builds with its own library. */
+const STANDARD_LIBRARY =
+  "Go's standard library, whose version is that of the Go that builds. To include it, audit a CycloneDX file that lists it"
 
 /** A line with `/go.mod` is about a version that Go has only read the requirements of. */
 export const GO_SUM: LockReader = {
@@ -21,6 +24,13 @@ export const GO_SUM: LockReader = {
       const list = isManifest ? consulted : used
       list.set(`${name} ${version}`, { ecosystem: 'Go', name, version, files })
     }
-    return { path, own: [], used: [...used.values()], consulted: [...consulted.values()], leftOut: 0 }
+    return {
+      path,
+      own: [],
+      used: [...used.values()],
+      consulted: [...consulted.values()],
+      leftOut: 0,
+      unlisted: STANDARD_LIBRARY,
+    }
   },
 }
