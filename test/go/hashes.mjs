@@ -8,7 +8,7 @@ import { filled } from './upstream.mjs'
 const PUBLISHES_AT_ONCE = 2
 
 /** Downloads the versions that Go has described, and returns those whose hashes differ here. */
-async function differences(user, expected) {
+export async function differences(user, expected) {
   const found = await user.download(expected.map(({ Path, Version }) => `${Path}@${Version}`))
   return expected.flatMap(({ Path, Version, Sum, GoModSum, Error: failure }) => {
     const here = found.find((each) => each.Path === Path && each.Version === Version)
@@ -17,7 +17,7 @@ async function differences(user, expected) {
   })
 }
 
-async function downloader(newUser) {
+export async function downloader(newUser) {
   const user = await newUser()
   user.env.GOSUMDB = 'off'
   return user

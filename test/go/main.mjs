@@ -11,6 +11,7 @@ import { parseArgs } from 'node:util'
 import { startTlsRegistry } from '../python/tls-registry.mjs'
 import { check, exitWithVerdict } from '../upstream/checks.mjs'
 import { runWithLoopbackOnly } from '../upstream/loopback-only.mjs'
+import { publishCommits } from './commits.mjs'
 import { GoUser } from './go-user.mjs'
 import {
   buildOracle,
@@ -21,6 +22,7 @@ import {
   taggedModules,
 } from './hashes.mjs'
 import { installProgram, useOwnModules, workDuringKills } from './projects.mjs'
+import { runScriptsOfPage, setUpSavedFiles } from './settings.mjs'
 import { fillProgram, realModules, startUpstream } from './upstream.mjs'
 
 const POLL_MS = 1_000
@@ -41,20 +43,26 @@ if (!isolated) process.exit(runWithLoopbackOnly('--isolated'))
 async function withRegistry(work) {
   const registry = await startTlsRegistry(({ url }) => /Publish|AddFile|Register/.test(url))
   let users = 0
+  const blankUser = () => new GoUser(join(registry.cluster.folder, `user-${users++}`), registry.userEnv)
   const newUser = async () => {
-    const user = new GoUser(join(registry.cluster.folder, `user-${users++}`), registry.userEnv)
+    const user = blankUser()
     await user.market('setup', 'go', registry.balancer.address)
     return user
   }
   try {
     await registry.market('upstream', 'reserve', 'go:acme.example/*')
-    await work(registry, newUser)
+    await work(registry, newUser, blankUser)
   } finally {
     await registry.cluster.close()
   }
 }
 
-await withRegistry(async (_, newUser) => {
+await withRegistry(async ({ balancer }, newUser, blankUser) => {
+  await check('commits have the versions and hashes that Go gives them', () => publishCommits(newUser))
+  await check('Go reads what setup adds to odd files', () => setUpSavedFiles(balancer.address, blankUser))
+  await check('the scripts of the manual publish and build', () =>
+    runScriptsOfPage(balancer.address, blankUser),
+  )
   await check('odd folders have the hashes of golang.org/x/mod/zip', () => publishOddFolders(newUser))
   await check('an odd repository has the hashes that Go gets from it', () => publishOddRepository(newUser))
   await check(`${count} real modules have their hashes`, async () =>

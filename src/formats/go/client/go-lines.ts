@@ -6,6 +6,13 @@ export const GO_TOOL_LINES: FormatTools = {
   title: 'Go',
   installArguments: (path, version = 'latest') => ({ go: `get ${path}@${version}` }),
   setupLines: (url, token) => ({ go: [`ggen-market setup go ${url}${token ? ` --token ${token}` : ''}`] }),
+  ciScripts: (url) => ({
+    go: [
+      // Go refuses an address that has a password, but no https.
+      `export GOPROXY="${url.replace(/^https:\/\//, 'https://token:$GGEN_MARKET_TOKEN@')}${GO.basePath}"`,
+      'export GONOSUMDB=example.com/acme # the paths of your own modules',
+    ].join('\n'),
+  }),
   afterLogin: (mayPublish) => ({
     go: ['ggen-market setup go', mayPublish ? 'ggen-market publish --version v0.1.0' : 'go mod download'],
   }),
