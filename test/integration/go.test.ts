@@ -114,7 +114,7 @@ describe('hosted', () => {
 
   test('an audit of go.sum says that it has not looked at the standard library', async () => {
     writeFileSync(join(site.work, 'go.sum'), '')
-    expect((await site.run('audit go.sum')).out).toContain("not looked at: Go's standard library")
+    expect((await site.command('audit go.sum')).unlisted).toContain("Go's standard library")
   })
 
   test('--version belongs to `publish`, and is a mistake for other packages and commands', async () => {

@@ -74,9 +74,17 @@ async function audit(
   )
   severe.sort((one, other) => SEVERITIES.indexOf(other.severity) - SEVERITIES.indexOf(one.severity))
   const milder = vulnerabilities.length - severe.length
-  const { leftOut } = lock
+  const { leftOut, unlisted } = lock
   output.result(
-    { file: lock.path, packages: lock.used.length, leftOut, vulnerabilities: severe, withdrawn, sources },
+    {
+      file: lock.path,
+      packages: lock.used.length,
+      leftOut,
+      unlisted,
+      vulnerabilities: severe,
+      withdrawn,
+      sources,
+    },
     [
       ...severe.flatMap(vulnerabilityLines),
       ...withdrawn.map(
@@ -92,7 +100,7 @@ async function audit(
       ),
     ],
   )
-  if (lock.unlisted !== undefined) output.note(`not looked at: ${lock.unlisted}`)
+  if (unlisted !== undefined) output.note(`not looked at: ${unlisted}`)
   for (const other of found.others) output.note(`not looked at: ${other}`)
   if (severe.length + withdrawn.length > 0) throw new ToldInResult(EXIT.verification)
 }
