@@ -13,7 +13,7 @@ import { fileForm, signedFormSha256 } from '../../src/trust/signed-form.js'
 import { UPSTREAM_LIMITS } from '../../src/upstream/upstream-client.js'
 import { DOCUMENT_LIMITS } from '../../src/upstream/upstream-documents.js'
 import { AdminSite } from './admin-site.js'
-import { dependingOn, MIT, parentOf, pathOf, pomOf } from './pom-fixture.js'
+import { dependingOn, elementsOf, MIT, parentOf, pathOf, pomOf } from './pom-fixture.js'
 import { zipOf } from './wheel-fixture.js'
 
 let site: AdminSite
@@ -210,6 +210,71 @@ describe('hosted', () => {
     expect(await textsOf('com/acme/plain/1-SNAPSHOT', 'buildNumber')).toEqual(['2'])
     expect(await get(pathOf(id, '.jar'))).toBe('200 two')
     expect(await putJar('com.acme:plain:1.SNAPSHOT')).toMatch(/^400 .*write it like 1.0-SNAPSHOT/)
+  })
+
+  test('a snapshot deploy of one file counts once its metadata comes, and the files before it stand in for the rest', async () => {
+    const [first, second] = ['com.acme:one:1-20260101.120000-1', 'com.acme:one:1-20260102.120000-2']
+    const folder = 'com/acme/one/1-SNAPSHOT'
+    await Promise.all([putPom(first), putJar(first), put(pathOf(first, '.module'), '{}')])
+    await putJar(second)
+    expect(await get(pathOf(second, '.pom'))).toMatch(/^404/)
+    const metadata = '<snapshot><timestamp>20260102.120000</timestamp><buildNumber>2</buildNumber></snapshot>'
+    for (const _ of [1, 2]) expect(await put(`${folder}/maven-metadata.xml`, metadata)).toBe('200 ')
+    expect(await textsOf(folder, 'buildNumber')).toEqual(['2'])
+    expect(await textsOf(folder, 'value')).toContain('1-20260102.120000-2')
+    expect((await textsOf(folder, 'extension')).sort()).toEqual(['jar', 'module', 'pom'])
+    expect(await get(pathOf(second, '.jar'))).toBe(`200 ${second}`)
+    expect(await get(pathOf(second, '.pom'))).toBe(await get(pathOf(first, '.pom')))
+    expect(await get(pathOf(second, '.module'))).toMatch(/^404/)
+  })
+
+  test('a jar without a build number counts at once', async () => {
+    const id = 'com.acme:curl:1-SNAPSHOT'
+    await putPom(id)
+    await putJar(id, 'one')
+    await putJar(id, 'two')
+    expect(await textsOf('com/acme/curl/1-SNAPSHOT', 'buildNumber')).toEqual(['2'])
+    const newest = (await textsOf('com/acme/curl/1-SNAPSHOT', 'value')).sort().at(-1)
+    expect(await get(pathOf(`com.acme:curl:${newest}`, '.jar'))).toBe('200 two')
+  })
+
+  test('a deploy fails at its end if rules hold its files back for want of a POM', async () => {
+    await site.command('policy set maven:com.lonely.* --require license')
+    expect(await putJar('com.lonely:web:1')).toBe('201 ')
+    const ending = () => put('com/lonely/web/maven-metadata.xml', '<release>1</release>')
+    expect(await ending()).toMatch(/^4\d\d .*nobody gets its files yet.*generatePom/)
+    await putPom('com.lonely:web:1', MIT)
+    expect(await ending()).toBe('200 ')
+  })
+
+  test.each(['.asc', '.sigstore.json'])(
+    'a job that runs again may send a new %s, and the first stays',
+    async (ending) => {
+      const id = `com.acme:signed:${ending.length}`
+      const path = pathOf(id, `.jar${ending}`)
+      expect([await putJar(id), await put(path, 'first')]).toEqual(['201 ', '201 '])
+      expect([await putJar(id), await put(path, 'second')]).toEqual(['200 ', '200 '])
+      expect(await put(`${path}.sha256`, hash('sha256', 'second'))).toBe('200 ')
+      expect([await get(path), await get(`${path}.sha1`)]).toEqual([
+        '200 first',
+        `200 ${hash('sha1', 'first')}`,
+      ])
+      const outsider = { authorization: `Bearer ${await tokenFor('com.other:web')}` }
+      expect(await get(path, { method: 'PUT', body: 'third', headers: outsider })).toMatch(/^403/)
+      // No file has this signature, so it is a file like any other.
+      await put(pathOf(id, `-notes${ending}`), 'first')
+      expect(await put(pathOf(id, `-notes${ending}`), 'second')).toMatch(/^409/)
+    },
+  )
+
+  test('a refusal tells the way on after a release that broke off, and for the POM from inside a jar', async () => {
+    await putJar('com.acme:half:1')
+    expect(await putJar('com.acme:half:1', 'built again')).toMatch(
+      /^409 .*-rf :MODULE.*yank.*outputTimestamp/,
+    )
+    expect(await put(pathOf('com.acme:half:1', '.pom'), pomOf('com.vendor:half:3'))).toMatch(
+      /^400 .*-DpomFile/,
+    )
   })
 
   test('a group lists the prefixes of its plugins, also if an artifact has its path', async () => {
@@ -436,6 +501,61 @@ describe('cached', () => {
         expect.stringMatching(/^200/),
         expect.stringMatching(/^403 .*license/),
       ])
+  })
+
+  test('the catalog has the archetypes of all upstreams, and the own ones that its caller may read', async () => {
+    const catalogOf = (...ids: string[]) => {
+      const entries = ids.map(
+        (id) => `<archetype>${elementsOf(id)}<repository>https://else.example</repository></archetype>`,
+      )
+      return {
+        'archetype-catalog.xml': `<archetype-catalog><archetypes>${entries.join('')}</archetypes></archetype-catalog>`,
+      }
+    }
+    const listed = async (init?: RequestInit) =>
+      (await get('archetype-catalog.xml', init))
+        .match(/(?<=<(artifactId|version|repository)>)[^<]+/g)
+        ?.join(' ')
+    for (const id of ['com.acme:starter:1', 'com.veiled:hidden:1'])
+      await putPom(id, '<packaging>maven-archetype</packaging>')
+    await site.command('access restrict maven:com.veiled.*')
+    const outsider = { headers: { authorization: `Bearer ${await tokenFor('com.acme:starter')}` } }
+    await expect.poll(() => listed()).toMatch(/^(starter 1 hidden 1|hidden 1 starter 1)$/)
+    const first = await upstream('a', catalogOf('up.a:one:1', 'com.acme:starter:99'), '*')
+    await upstream('b', catalogOf('up.a:one:1', 'up.b:two:2'), '*')
+    expect(await listed(outsider)).toBe('starter 1 one 1 two 2')
+    expect(await listed()).toContain('hidden 1')
+    const text = (await get('archetype-catalog.xml')).slice(4)
+    expect(await get('archetype-catalog.xml.sha1')).toBe(`200 ${hash('sha1', text)}`)
+    first.status = 503
+    expect(await listed(outsider)).toContain('starter 1')
+  })
+
+  test("a plugin of sbt comes from an upstream with Ivy's layout, under the rules for its Maven name", async () => {
+    const folder = (version: string) => `up.sbt/kit/scala_2.12/sbt_1.0/${version}`
+    const ivyFile = (license: string) => `<ivy-module><info><license name="${license}"/></info></ivy-module>`
+    const maven = await upstream('a', {})
+    const ivy = await upstream('b', {
+      [`${folder('1.0')}/ivys/ivy.xml`]: ivyFile('MIT'),
+      [`${folder('1.0')}/jars/kit.jar`]: 'one',
+      [`${folder('2.0')}/ivys/ivy.xml`]: ivyFile('GPL-3.0-only'),
+      [`${folder('2.0')}/jars/kit.jar`]: 'two',
+      'up.sbt/plain_2.12/1.0/ivys/ivy.xml': ivyFile('MIT'),
+    })
+    await rule('--licenses MIT')
+    expect(await get(`${folder('1.0')}/jars/kit.jar`)).toBe('200 one')
+    expect(await get(`${folder('1.0')}/jars/kit.jar.sha1`)).toBe(`200 ${hash('sha1', 'one')}`)
+    expect(await get(`${folder('2.0')}/jars/kit.jar`)).toMatch(/^403 .*license is not among/)
+    expect(await get('up.sbt/plain_2.12/1.0/ivys/ivy.xml')).toBe(`200 ${ivyFile('MIT')}`)
+    expect(await get(`${folder('3.0')}/ivys/ivy.xml`)).toMatch(/^404/)
+    await site.command('upstream reserve maven:up.secret.*')
+    expect(await get('up.secret/kit/scala_2.12/sbt_1.0/1.0/ivys/ivy.xml')).toMatch(/^404/)
+    expect([...maven.asked, ...ivy.asked].join()).not.toContain('secret')
+    await expect
+      .poll(async () => JSON.stringify(await site.command('upstream show maven:up.sbt:kit_2.12_1.0')))
+      .toContain('1.0')
+    await site.command('takedown maven:up.sbt:kit_2.12_1.0@1.0 --reason malware --yes')
+    expect(await get(`${folder('1.0')}/jars/kit.jar`)).toMatch(/^410/)
   })
 
   test('a blocked range and malware are refused', async () => {

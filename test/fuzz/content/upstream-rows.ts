@@ -9,7 +9,7 @@ import { UPSTREAM_READERS as UPSTREAM } from '../../../src/upstream/upstream-rea
 import { nuspecOf } from '../../integration/zip-fixtures.js'
 import { within } from './filler.js'
 import { GO_MODS, MODULE, MODULE_ZIPS } from './generators/go.js'
-import { POMS } from './generators/maven.js'
+import { ARCHETYPE_CATALOGS, IVY_FILES, POMS } from './generators/maven.js'
 import { NUPKGS, NUSPEC_ELEMENTS } from './generators/nuget.js'
 import { CRATES } from './generators/packages.js'
 import { DISTRIBUTIONS } from './generators/pypi.js'
@@ -67,6 +67,7 @@ const CACHED = {
   snapshot: within('the cache', MAVEN_SNAPSHOTS, (text) =>
     UPSTREAM.readMavenListing.read(Buffer.from(text), 'a'),
   ),
+  catalog: within('the cache', ARCHETYPE_CATALOGS, UPSTREAM.readArchetypeCatalog.read),
   go: within('the cache', GO_LISTS, (text) => UPSTREAM.readGoList.read(Buffer.from(text))),
   nuget: within(
     'the cache',
@@ -136,6 +137,9 @@ export const UPSTREAM_ROWS: readonly ReaderRow[] = [
   ),
   rows('maven', UPSTREAM.mergeMavenListings, CACHED.maven, asGroup),
   rows('maven', UPSTREAM.inspectCachedPom, POMS, (pom) => ['a-1.pom', fileInMemory(pom)]),
+  rows('maven', UPSTREAM.inspectCachedIvyFile, IVY_FILES, (file) => ['ivy.xml', fileInMemory(file)]),
+  rows('maven', UPSTREAM.readArchetypeCatalog, ARCHETYPE_CATALOGS, (catalog) => [catalog], hasVersions),
+  rows('maven', INDEX.renderArchetypeCatalog, CACHED.catalog, (cached) => [[], listingOf(cached)]),
   rows('maven', INDEX.renderMavenIndex, CACHED.maven, (cached) => ['g:a', { upstream: listingOf(cached) }]),
   rows('maven', INDEX.renderUpstreamSnapshot, CACHED.snapshot, (cached) => [
     'g:a',

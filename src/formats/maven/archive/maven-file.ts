@@ -11,7 +11,7 @@ import { baseVersionOf, SNAPSHOT } from '../model/maven-versions.js'
 import { type Pom, type PomDependency, readPom } from './pom.js'
 
 /** The kinds of versions, by the packaging of their POM. All others are libraries. */
-export const KINDS = { pom: 'pom', 'maven-plugin': 'plugin' } as const
+export const KINDS = { pom: 'pom', 'maven-plugin': 'plugin', 'maven-archetype': 'archetype' } as const
 
 /** Of the names and requirements of one version. Those beyond it are not shown. */
 const DEPENDENCIES_MAX = 400
@@ -83,7 +83,7 @@ function checkCoordinates(name: string, { written }: Pom, id: PackageId): void {
     if (value !== undefined && (value.includes('${') || accepted[key].includes(value))) continue
     throw mismatch(
       `${name} has ${value === undefined ? `no ${key}` : `the ${key} ${quoted(value)}`}, but its path has ${accepted[key][0]}`,
-      'deploy it with the coordinates that it states',
+      'deploy it with the coordinates that it states. deploy-file sends the POM from inside a jar: for other coordinates, write a POM that has them, and repeat the command with -DpomFile',
     )
   }
 }

@@ -54,7 +54,17 @@ export interface Pom {
 }
 
 /** @param name of the file, for errors @throws ARCHIVE_INVALID, LIMIT_EXCEEDED */
-export async function readPom(name: string, file: StoredFile): Promise<Pom> {
+export function readPom(name: string, file: StoredFile): Promise<Pom> {
+  return readXmlFile(name, file, 'project', (project) => ({ ...pomOf(project), sizeBytes: file.sizeBytes }))
+}
+
+/** Reads a POM, or a file that has its job. @throws ARCHIVE_INVALID, LIMIT_EXCEEDED */
+export async function readXmlFile<T>(
+  name: string,
+  file: StoredFile,
+  rootName: string,
+  read: (root: XmlElement) => T,
+): Promise<T> {
   if (file.sizeBytes > POM_LIMITS.bytesMax)
     throw new MarketplaceError({
       reason: 'LIMIT_EXCEEDED',
@@ -66,9 +76,9 @@ export async function readPom(name: string, file: StoredFile): Promise<Pom> {
   const bytes = await readRange(file, 0, file.sizeBytes)
   try {
     // Maven reads a POM with blanks before its declaration.
-    const project = xmlRoot(xmlText(bytes).trimStart())
-    if (project.name !== 'project') throw new XmlProblem('has no <project>')
-    return { ...pomOf(project), sizeBytes: file.sizeBytes }
+    const root = xmlRoot(xmlText(bytes).trimStart())
+    if (root.name !== rootName) throw new XmlProblem(`has no <${rootName}>`)
+    return read(root)
   } catch (cause) {
     if (!(cause instanceof XmlProblem)) throw cause
     throw new MarketplaceError({

@@ -1,4 +1,5 @@
 import { childrenOf, elementAt, textAt, XmlProblem, xmlRoot, xmlText } from '../../../archive/xml-tree.js'
+import type { Archetype } from '../model/archetype-catalog.js'
 import type { PluginPrefix, SnapshotState } from '../model/maven-format.js'
 import { isMavenVersion } from '../model/maven-versions.js'
 
@@ -39,4 +40,17 @@ export function readMetadata(bytes: Uint8Array): ReadMetadata {
     snapshot: timestamp === undefined ? undefined : { timestamp, buildNumber, files },
     lastUpdated: /^\d{14}$/.exec(textAt(versioning, 'lastUpdated') ?? '')?.[0],
   }
+}
+
+/** Reads an `archetype-catalog.xml`. It leaves out the repositories that entries name, so that builds ask this registry. @throws XmlProblem */
+export function readCatalog(bytes: Uint8Array): Archetype[] {
+  const root = xmlRoot(xmlText(bytes).trimStart())
+  if (root.name !== 'archetype-catalog') throw new XmlProblem('has no <archetype-catalog>')
+  return childrenOf(elementAt(root, 'archetypes'), 'archetype').flatMap((each) => {
+    const [groupId, artifactId, version] = ['groupId', 'artifactId', 'version'].map((key) =>
+      textAt(each, key),
+    )
+    if (groupId === undefined || artifactId === undefined || version === undefined) return []
+    return [{ groupId, artifactId, version, description: textAt(each, 'description') }]
+  })
 }

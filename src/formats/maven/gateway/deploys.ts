@@ -12,7 +12,7 @@ import {
   refuseOtherMeanings,
   verifyChecksum,
 } from '../../../gateway/files/put-headers.js'
-import { receiveFile } from '../../../gateway/files/receive-file.js'
+import { type ReceivedFile, receiveFile } from '../../../gateway/files/receive-file.js'
 import type { GatewayParts } from '../../../gateway/gateway.js'
 import { badRequest, HttpError } from '../../../gateway/gateway-error.js'
 import { storedFileOf } from '../../../gateway/package-file.js'
@@ -21,45 +21,46 @@ import { checkPublishRight } from '../../../gateway/publish-right.js'
 import { hasReason, MarketplaceError, undefinedOn } from '../../../model/error.js'
 import { LIMITS } from '../../../model/limit.js'
 import {
+  formatPackageId,
   type PackageId,
-  type PackageRef,
   parsePackageRef,
   withVersionText,
 } from '../../../model/package-id.js'
 import { PENDING_KIND } from '../../../model/pending-version.js'
 import { quoted } from '../../../model/quoted.js'
 import { entriesAtMost } from '../../../runtime/lru-limit.js'
+import { once } from '../../../runtime/streams.js'
 import { checkFileName } from '../archive/maven-file.js'
 import { type Coordinates, inheritedLicense, type Pom } from '../archive/pom.js'
-import { versionOfFile } from '../model/file-version.js'
 import { MAVEN } from '../model/maven-format.js'
 import {
   type ChecksumAlgorithm,
+  type FolderMetadata,
+  isDescriptor,
   type MavenPath,
   parseMavenPath,
-  snapshotNameOf,
+  type SnapshotMetadata,
+  signedFileOf,
   type VersionFile,
 } from '../model/maven-path.js'
-import { buildOf, formatBuild, SNAPSHOT } from '../model/maven-versions.js'
+import { buildOf } from '../model/maven-versions.js'
 import { findInArtifact } from './artifact.js'
 import type { Checksums } from './checksums.js'
-import { formatUpdated } from './metadata-xml.js'
+import { asBuild } from './hosted-artifact.js'
+import { completionFileOf, isFinished } from './snapshot-builds.js'
+import { type Target, targetOf } from './upload-target.js'
+import { deployedVersionIn } from './uploaded-metadata.js'
 
 /** Some tools write the name of the file after its checksum. */
 const CHECKSUM_BYTES_MAX = 1_024
 
 const RECENT_CHECKSUMS_MAX = 4_000
 
-/** Between two files of one deploy. */
-const DEPLOY_PAUSE_MS_MAX = 5 * 60_000
+const COMPLETION = Buffer.from(
+  'This build counts without a POM or a main file. Those of the build before it serve.\n',
+)
 
 type Put = FastifyRequest<{ Body: StreamedBody }>
-
-/** A file of a version. */
-interface Target {
-  readonly id: PackageId
-  readonly name: string
-}
 
 /** Takes what Maven, Gradle and sbt upload. Each file is published by itself, so they may come in any order and through any node. */
 export class Deploys {
@@ -73,19 +74,20 @@ export class Deploys {
 
   async put(path: MavenPath, request: Put, reply: FastifyReply): Promise<FastifyReply> {
     refuseOtherMeanings(request)
-    if (path.kind !== 'file') {
-      // The registry writes all metadata itself. A client's copy lacks what others have deployed meanwhile.
-      for await (const _ of request.body.chunks);
-    } else if (path.checksum !== undefined) await this.#compareChecksum(path, path.checksum, request)
-    else if (await this.#addFile(path, request)) reply.code(201)
+    if (path.kind === 'file' && path.checksum !== undefined)
+      await this.#compareChecksum(path, path.checksum, request)
+    else if (path.kind === 'file') reply.code((await this.#addFile(path, request)) ? 201 : 200)
+    else if (path.kind !== 'catalog' && path.checksum === undefined) await this.#takeMetadata(path, request)
+    else for await (const _ of request.body.chunks);
     return reply.send()
   }
 
-  /** @returns false if the same file was there */
+  /** @returns false if the file was there */
   async #addFile(path: VersionFile, request: Put): Promise<boolean> {
     const { body } = request
     const caller = this.parts.callerOf(request)
-    const { id, name } = await this.#targetOf(caller, path, 'next')
+    const target = await targetOf(this.parts, caller, path, 'next')
+    const { id, name } = target
     checkFileName(name, id)
     const stated = checksumsIn(request)
     // The node checks the right for a small file when it is added.
@@ -94,6 +96,24 @@ export class Deploys {
     if (isLarge || name.endsWith('.pom')) await checkPublishRight(caller, id)
     await using file = await receiveFile(this.parts, request, { content: hashing(body.chunks, stated), body })
     for (const checksum of stated) verifyChecksum(checksum, file.sha256)
+    let created: boolean
+    try {
+      created = await this.#publish(caller, target, file)
+    } catch (error) {
+      if (!hasReason(error, 'VERSION_EXISTS') || error.details.storedSha256 === undefined) throw error
+      // A signature has its time in it. So a job that is run again makes another one for the same bytes.
+      if (await this.#isSignatureOfFile(caller, target)) return false
+      throw otherBytes(error)
+    }
+    if (!isLarge) await this.#rememberChecksums(path, file)
+    // No metadata follows the file of a snapshot without numbers, and it may be the only one.
+    const isMainFile = name.includes(`-${id.version}.`) && !isDescriptor(name)
+    if (name !== path.file && isMainFile) await this.#endDeploy(request, id, 'maybe')
+    return created
+  }
+
+  /** @returns false if the same file was there */
+  async #publish(caller: GatewayCaller, { id, name }: Target, file: ReceivedFile): Promise<boolean> {
     const { metadata, identity, pom } = await this.parts.readContent(
       caller,
       FILE_READERS.inspectMavenFile,
@@ -103,7 +123,6 @@ export class Deploys {
     )
     const add = async (more: Partial<typeof metadata>) => {
       const { created } = await file.addTo({ metadata: { ...metadata, ...more } }, { name, identity })
-      if (!isLarge) await this.#rememberChecksums(path, file)
       return created
     }
     if (pom !== undefined) {
@@ -115,6 +134,45 @@ export class Deploys {
       if (!hasReason(error, 'PUBLISH_REFUSED')) throw error
       return add({ kind: PENDING_KIND })
     })
+  }
+
+  async #takeMetadata(path: SnapshotMetadata | FolderMetadata, request: Put): Promise<void> {
+    const version = await deployedVersionIn(path, request.body.chunks)
+    if (version === undefined || path.name === undefined) return
+    const ref = parsePackageRef(MAVEN.qualifiedName(path.name))
+    await this.#endDeploy(request, withVersionText(ref, version), 'surely')
+  }
+
+  /**
+   * Makes sure that tools get what a deploy has uploaded.
+   * @param isOver `maybe` if its POM can still follow
+   * @throws PUBLISH_REFUSED if rules hold its files back for good
+   */
+  async #endDeploy(request: Put, id: PackageId, isOver: 'surely' | 'maybe'): Promise<void> {
+    const caller = this.parts.callerOf(request)
+    const found = await this.#findVersion(caller, id)
+    if (found === undefined) return
+    const build = asBuild(found)
+    if (build.kind === PENDING_KIND && isOver === 'surely') throw lacksPom(id)
+    if (build.kind === PENDING_KIND || buildOf(id.version) === undefined || isFinished(build)) return
+    await using mark = await receiveFile(this.parts, request, {
+      content: once(COMPLETION),
+      body: request.body,
+    })
+    await this.#publish(caller, { id, name: completionFileOf(build) }, mark)
+  }
+
+  async #isSignatureOfFile(caller: GatewayCaller, { id, name }: Target): Promise<boolean> {
+    const signed = signedFileOf(name)
+    const found = signed === undefined ? undefined : await this.#findVersion(caller, id)
+    return found?.files?.some((each) => each.name === signed) === true
+  }
+
+  /** It also sees what this request has written. */
+  #findVersion({ client }: GatewayCaller, id: PackageId) {
+    return client
+      .get(id)
+      .catch(undefinedOn('PACKAGE_NOT_FOUND', 'VERSION_NOT_FOUND', 'PURGED', 'VERSION_DISTRUSTED'))
   }
 
   async #rememberChecksums(path: VersionFile, file: StoredFile): Promise<void> {
@@ -129,12 +187,11 @@ export class Deploys {
     const text = await checksumText(request.body)
     const words = text.toLowerCase().split(/\s+/)
     if (words.some((word) => word === this.#recent.get(keyOf(path, algorithm)))) return
-    const { id, name } = await this.#targetOf(caller, path, 'last')
-    const found = await caller.client
-      .get(id, this.#demand())
-      .catch(undefinedOn('PACKAGE_NOT_FOUND', 'VERSION_NOT_FOUND'))
-    const file = found?.files?.find((each) => each.name === name)
-    if (file === undefined) return
+    const { id, name } = await targetOf(this.parts, caller, path, 'last')
+    const { files = [] } = (await this.#findVersion(caller, id)) ?? {}
+    const file = files.find((each) => each.name === name)
+    // The registry may have kept an earlier signature in place of the one that this checksum is of.
+    if (file === undefined || files.some((each) => each.name === signedFileOf(name))) return
     // The answer does not say whether the scope is restricted, so the bytes stay out of the shared cache.
     const actual = await this.checksums.of(caller, { ...file, restricted: true }, algorithm)
     if (words.includes(actual)) return
@@ -143,48 +200,6 @@ export class Deploys {
       message: `the ${algorithm} of ${name} is ${actual} here, and not ${quoted(text.trim())}`,
       help: 'the file stays as it arrived. If it was damaged on the way, deploy it under a new version',
     })
-  }
-
-  /**
-   * sbt uploads the files of a snapshot without time and number. Such a file joins the last build, unless that has one of its name or is over.
-   * @param build `next` for a new file, `last` for the one that came before
-   */
-  async #targetOf(caller: GatewayCaller, path: VersionFile, build: 'next' | 'last'): Promise<Target> {
-    const { folder, file } = path
-    const ref = parsePackageRef(MAVEN.qualifiedName(path.name))
-    const version = versionOfFile(path)
-    if (buildOf(folder) !== undefined)
-      throw badRequest(
-        `${folder} is a build, and no version`,
-        `deploy it into ${buildOf(folder)?.snapshot}`,
-        'path',
-      )
-    if (!version.endsWith(SNAPSHOT) || !file.includes(`-${folder}`))
-      return { id: withVersionText(ref, version), name: file }
-    const last = await this.#lastBuild(caller, ref, folder)
-    const isOver = this.parts.clock.wallMs() - (last?.changedAtMs ?? 0) > DEPLOY_PAUSE_MS_MAX
-    const isTaken = (isOver || last?.files.includes(file)) && build === 'next'
-    const chosen = last === undefined || isTaken ? this.#buildAfter(folder, last?.version) : last.version
-    return { id: withVersionText(ref, chosen), name: file.replace(`-${folder}`, `-${chosen}`) }
-  }
-
-  async #lastBuild({ client }: GatewayCaller, ref: PackageRef, snapshot: string) {
-    const found = await client.getPackage(ref, this.#demand()).catch(undefinedOn('PACKAGE_NOT_FOUND'))
-    const builds = (found?.versions ?? []).flatMap(({ version: { metadata }, files = [] }) => {
-      const { version } = metadata.id
-      const names = files.map(({ name }) => snapshotNameOf(version, name))
-      return buildOf(version)?.snapshot === snapshot
-        ? [{ version, files: names, changedAtMs: files.at(-1)?.addedAtMs }]
-        : []
-    })
-    return builds.sort((one, other) => MAVEN.versions.compare(one.version, other.version)).at(-1)
-  }
-
-  /** The clock of whoever deployed the last build may be ahead. */
-  #buildAfter(snapshot: string, version = ''): string {
-    const { timestamp: before = '', number = 0 } = buildOf(version) ?? {}
-    const now = formatUpdated(this.parts.clock.wallMs()).replace(/^\d{8}/, '$&.')
-    return formatBuild({ snapshot, timestamp: now > before ? now : before, number: number + 1 })
   }
 
   /** Reads a parent from this registry or from its cache. A deploy does not fail for one that cannot be read. */
@@ -210,12 +225,23 @@ export class Deploys {
       throw error
     }
   }
+}
 
-  /** The feed has every write that was acknowledged before the request. */
-  #demand() {
-    const { index: minIndex, historyId } = this.parts.changes
-    return { consistency: 'stale', minIndex, historyId } as const
-  }
+/** Adds the ways on to the refusal of other bytes for a file. */
+function otherBytes({ reason, field, message, details }: MarketplaceError): MarketplaceError {
+  const help =
+    'a published file never changes. If this release broke off, deploy only its missing modules (mvn deploy -rf :MODULE), or the files of ' +
+    'its first build again. Otherwise run `ggen-market yank` for this version, and publish a higher version. With ' +
+    'project.build.outputTimestamp in the POM, every build gives the same bytes'
+  return new MarketplaceError({ reason, field, message, help, details })
+}
+
+function lacksPom(id: PackageId): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'PUBLISH_REFUSED',
+    message: `the rules for ${formatPackageId(id)} need what only a POM can state, so nobody gets its files yet`,
+    help: 'deploy it with a POM: leave out -DgeneratePom=false, or add -DpomFile',
+  })
 }
 
 function keyOf({ name, folder, file }: VersionFile, algorithm: ChecksumAlgorithm): string {

@@ -10,6 +10,7 @@ import { allowTimeForBuild, isPendingArchive } from '../../../gateway/pending-ar
 import { hasReason } from '../../../model/error.js'
 import type { PluginPrefix } from '../model/maven-format.js'
 import type { FolderMetadata, MavenPath, VersionFile } from '../model/maven-path.js'
+import { findCatalog } from './archetypes.js'
 import { findInArtifact } from './artifact.js'
 import type { Checksums } from './checksums.js'
 import type { HostedGroups } from './hosted-groups.js'
@@ -28,14 +29,20 @@ export class Downloads {
     const { parts } = this
     const caller = parts.callerOf(reply.request)
     if (path.kind === 'file') return this.#sendFile(caller, path, reply)
-    const found =
-      path.kind === 'snapshot'
-        ? await findInArtifact(parts, caller, path.name, (artifact) => artifact.snapshot(path.folder))
-        : await this.#folderMetadata(caller, path)
+    const found = await this.#findDocument(caller, path)
     if (path.checksum !== undefined) return sendChecksum(reply, hash(path.checksum, await textOf(found.item)))
     // With this header, Maven does not ask for the checksum, which may have changed meanwhile.
     reply.header('x-checksum-sha1', found.item.sha1)
     return sendDocument(reply.request, reply, found)
+  }
+
+  #findDocument(
+    caller: GatewayCaller,
+    path: Exclude<MavenPath, VersionFile>,
+  ): Promise<Found<MetadataDocument>> {
+    if (path.kind === 'catalog') return findCatalog(this.parts, caller)
+    if (path.kind === 'metadata') return this.#folderMetadata(caller, path)
+    return findInArtifact(this.parts, caller, path.name, (artifact) => artifact.snapshot(path.folder))
   }
 
   async #sendFile(

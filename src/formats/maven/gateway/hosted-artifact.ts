@@ -15,7 +15,7 @@ import { mainJarOf } from '../archive/plugin-prefix.js'
 import { versionOfFile } from '../model/file-version.js'
 import type { SnapshotFile } from '../model/maven-format.js'
 import { MAVEN, splitName } from '../model/maven-format.js'
-import { isDescriptor, kindOfFile, snapshotNameOf, type VersionFile } from '../model/maven-path.js'
+import { isDescriptor, snapshotNameOf, type VersionFile } from '../model/maven-path.js'
 import { baseVersionOf, buildOf } from '../model/maven-versions.js'
 import {
   type FolderDocument,
@@ -25,6 +25,7 @@ import {
 } from './metadata-document.js'
 import type { ArtifactListing } from './metadata-xml.js'
 import { formatUpdated, snapshotMetadata } from './metadata-xml.js'
+import { isFinished, isMarkedComplete, kindsIn, mayStandIn, type SnapshotBuild } from './snapshot-builds.js'
 
 /** About what the entry of one file occupies in the cache. */
 const ENTRY_BYTES = 500
@@ -33,7 +34,7 @@ type Listed = PackageAnswer['versions'][number]
 
 export interface HostedFile extends Archive {
   readonly modifiedAtMs: number
-  /** Set if it was asked for as the file of a snapshot, whichever build is the newest. */
+  /** Set if it stands for the newest file of its kind in a snapshot. */
   readonly mayChange?: boolean
 }
 
@@ -70,9 +71,10 @@ export class HostedArtifact {
       const builds = offeredIn(found).filter((each) => buildOf(versionOf(each))?.snapshot === folder)
       const [before, last] = [builds.at(-2), builds.at(-1)]
       if (last === undefined) throw notFound(`${name} has no build of ${folder}`, 'deploy one first')
-      // Nothing marks the end of a deploy. While the main files of the last one are arriving, the build before it serves.
-      const current = before !== undefined && !this.#isWhole(last) && this.#isWhole(before) ? before : last
-      const files = builds.flatMap((build) => this.#filesOf(build))
+      // While the main files of the last deploy are arriving, the build before it serves.
+      const isArriving = before !== undefined && !isFinished(asBuild(last)) && isFinished(asBuild(before))
+      const current = isArriving ? before : last
+      const files = builds.flatMap(snapshotFilesOf)
       const served = files.filter(
         ({ value, classifier }) => current === last || value !== versionOf(last) || classifier !== '',
       )
@@ -142,24 +144,6 @@ export class HostedArtifact {
     return this.parts.packages.find(kind, this.ref, this.caller, build)
   }
 
-  #filesOf(build: Listed): SnapshotFile[] {
-    const value = versionOf(build)
-    const updated = buildOf(value)?.timestamp.replace('.', '')
-    const kinds = (build.files ?? []).flatMap(
-      ({ name }) => kindOfFile(splitName(this.name).artifactId, value, name) ?? [],
-    )
-    return kinds.map((kind) => ({ ...kind, value, updated }))
-  }
-
-  /** Whether a build has its POM, and the main file that the POM announces. */
-  #isWhole(build: Listed): boolean {
-    const main = this.#filesOf(build).flatMap(({ classifier, extension }) =>
-      classifier === '' ? `.${extension}` : [],
-    )
-    const hasContent = build.version.metadata.kind === KINDS.pom || !main.every(isDescriptor)
-    return hasContent && main.includes('.pom')
-  }
-
   /** Listings lack a version that was removed, but builds still name it. @throws PURGED, VERSION_DISTRUSTED */
   async #refuseIfGone(version: string): Promise<void> {
     await askForVersion(this.parts, this.caller, this.ref, version).catch((error: unknown) => {
@@ -174,6 +158,19 @@ export function hostedListingOf(found: PackageAnswer): ArtifactListing {
   const versions = offered.map((each) => baseVersionOf(versionOf(each)))
   const changedAtMs = offered.reduce((ms, { files = [] }) => Math.max(ms, files.at(-1)?.addedAtMs ?? 0), 0)
   return { name: MAVEN.nativeName(found.ref), versions, lastUpdated: formatUpdated(changedAtMs) }
+}
+
+/** @param listed a build of a snapshot */
+export function asBuild({ version, files = [] }: Pick<Listed, 'version' | 'files'>): SnapshotBuild {
+  const { id, kind } = version.metadata
+  const { artifactId } = splitName(MAVEN.nativeName(id))
+  return { artifactId, version: id.version, kind, fileNames: files.map(({ name }) => name) }
+}
+
+function snapshotFilesOf(build: Listed): SnapshotFile[] {
+  const value = versionOf(build)
+  const updated = buildOf(value)?.timestamp.replace('.', '')
+  return kindsIn(asBuild(build)).map((kind) => ({ ...kind, value, updated }))
 }
 
 function versionOf({ version }: Listed): string {
@@ -195,9 +192,18 @@ function offeredIn(found: PackageAnswer): Listed[] {
 
 async function filesOf(found: PackageAnswer): Promise<HostedFiles> {
   const byPath = new Map<string, HostedFile>()
-  for (const { version, files = [] } of servedIn(found)) {
+  /** The newest file of each kind so far, by snapshot, and by the name that it has in every build. */
+  const newest = new Map<string, Map<string, HostedFile>>()
+  for (const listed of servedIn(found)) {
+    const { version, files = [] } = listed
     const { id, kind } = version.metadata
     const folder = baseVersionOf(id.version)
+    const ofSnapshot = newest.get(folder) ?? new Map<string, HostedFile>()
+    newest.set(folder, ofSnapshot)
+    // Gradle asks for all files under the name of the last build, also if its deploy had only some.
+    if (folder !== id.version && isMarkedComplete(asBuild(listed)))
+      for (const [name, file] of ofSnapshot)
+        if (mayStandIn(name)) byPath.set(`${folder}/${name.replace(`-${folder}`, `-${id.version}`)}`, file)
     for (const { name, sha256, sizeBytes, addedAtMs } of files) {
       // A build reads the POM of each dependency too, which is no second download.
       const isCounted = kind === KINDS.pom ? name.endsWith('.pom') : !isDescriptor(name)
@@ -211,8 +217,10 @@ async function filesOf(found: PackageAnswer): Promise<HostedFiles> {
       }
       byPath.set(`${folder}/${name}`, file)
       if (folder !== id.version && !version.yanked)
-        byPath.set(`${folder}/${snapshotNameOf(id.version, name)}`, { ...file, mayChange: true })
+        ofSnapshot.set(snapshotNameOf(id.version, name), { ...file, mayChange: true })
     }
   }
+  for (const [folder, files] of newest)
+    for (const [name, file] of files) byPath.set(`${folder}/${name}`, file)
   return { byPath, sizeBytes: byPath.size * ENTRY_BYTES }
 }

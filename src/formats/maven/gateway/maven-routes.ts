@@ -11,7 +11,7 @@ import { LIMITS } from '../../../model/limit.js'
 import { quoted } from '../../../model/quoted.js'
 import type { Logger } from '../../../runtime/logger.js'
 import { MAVEN } from '../model/maven-format.js'
-import { parseMavenPath } from '../model/maven-path.js'
+import { parseDownloadPath, parseMavenPath } from '../model/maven-path.js'
 import { Checksums } from './checksums.js'
 import { Deploys } from './deploys.js'
 import { Downloads } from './downloads.js'
@@ -58,7 +58,7 @@ function mavenRoutes(parts: GatewayParts): FastifyPluginAsync {
 
     app.get<Path>('/*', async ({ params: { '*': text } }, reply) => {
       if (text === '' || text.endsWith('/')) return sendFolder(parts, groups, text, reply)
-      const path = parseMavenPath(text)
+      const path = parseDownloadPath(text)
       // That includes `.meta/prefixes.txt`. Maven 4 would refuse each group that a copy of an upstream's lacks.
       if (path === undefined) throw notFound(`there is no file ${quoted(text)}`, LAYOUT)
       return downloads.send(path, reply)

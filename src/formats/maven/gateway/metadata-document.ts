@@ -3,11 +3,12 @@ import { type Document, renderedDocument } from '../../../gateway/document.js'
 import type { UpstreamListingParts } from '../../../gateway/index-entries.js'
 import { listedFiles, parsedDocument } from '../../../gateway/index-entries.js'
 import { defineDocumentReaders } from '../../../runtime/content/expansion.js'
+import type { Archetype } from '../model/archetype-catalog.js'
 import { folderOfFile } from '../model/file-version.js'
 import type { PluginPrefix, UpstreamListing } from '../model/maven-format.js'
 import { isMavenVersion } from '../model/maven-versions.js'
 import { newestOfAll } from '../model/newest-versions.js'
-import { type ArtifactListing, folderMetadata, snapshotMetadata } from './metadata-xml.js'
+import { type ArtifactListing, catalogXml, folderMetadata, snapshotMetadata } from './metadata-xml.js'
 
 /** About what one version or plugin occupies beside the text. */
 const ENTRY_BYTES = 60
@@ -23,7 +24,11 @@ export interface FolderDocument extends MetadataDocument {
   readonly plugins: readonly PluginPrefix[]
 }
 
-export const MAVEN_INDEX_READERS = defineDocumentReaders({ renderMavenIndex, renderUpstreamSnapshot })
+export const MAVEN_INDEX_READERS = defineDocumentReaders({
+  renderMavenIndex,
+  renderUpstreamSnapshot,
+  renderArchetypeCatalog,
+})
 
 export function metadataDocument(text: string): MetadataDocument {
   return { ...renderedDocument('application/xml', text), sha1: hash('sha1', text) }
@@ -62,4 +67,17 @@ function renderUpstreamSnapshot(
 ): MetadataDocument | undefined {
   const { snapshot, lastUpdated } = parsedDocument<UpstreamListing>(upstream) ?? {}
   return snapshot && metadataDocument(snapshotMetadata(name, folder, snapshot, lastUpdated))
+}
+
+/** Maven takes the version of an archetype from the catalog. So no upstream adds one to an archetype of this registry. */
+function renderArchetypeCatalog(
+  own: readonly Archetype[],
+  upstream: UpstreamListingParts | undefined,
+): MetadataDocument {
+  const nameOf = ({ groupId, artifactId }: Archetype) => `${groupId}:${artifactId}`
+  const ownNames = new Set(own.map(nameOf))
+  const { archetypes = [] } = parsedDocument<UpstreamListing>(upstream) ?? {}
+  const others = archetypes.filter((each) => !ownNames.has(nameOf(each)))
+  const distinct = new Map(others.map((each) => [`${nameOf(each)}:${each.version}`, each]))
+  return metadataDocument(catalogXml([...own, ...distinct.values()]))
 }

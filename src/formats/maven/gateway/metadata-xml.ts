@@ -1,6 +1,7 @@
-// Writes `maven-metadata.xml`.
+// Writes `maven-metadata.xml` and `archetype-catalog.xml`.
 
 import { escapedHtml } from '../../../gateway/files/escaped-html.js'
+import type { Archetype } from '../model/archetype-catalog.js'
 import type { SnapshotState } from '../model/maven-format.js'
 import { type PluginPrefix, splitName } from '../model/maven-format.js'
 import { sortedMavenVersions } from '../model/maven-versions.js'
@@ -61,18 +62,27 @@ export function snapshotMetadata(
   return documentOf([...Object.entries(splitName(name)), ['version', folder], ['versioning', versioning]])
 }
 
+export function catalogXml(archetypes: readonly Archetype[]): string {
+  const entries = archetypes.map((each): Element => ['archetype', Object.entries(each)])
+  return documentOf([['archetypes', entries]], 'archetype-catalog', '')
+}
+
 /** Formats a time as metadata has it: `20260131120000`. */
 export function formatUpdated(ms: number): string {
   return new Date(ms).toISOString().replace(/\D/g, '').slice(0, 14)
 }
 
-function documentOf(elements: readonly Element[]): string {
+function documentOf(
+  elements: readonly Element[],
+  root = 'metadata',
+  attributes = ' modelVersion="1.1.0"',
+): string {
   const lines = elements.flatMap((element) => linesOf(element, '  '))
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    '<metadata modelVersion="1.1.0">',
+    `<${root}${attributes}>`,
     ...lines,
-    '</metadata>',
+    `</${root}>`,
     '',
   ].join('\n')
 }

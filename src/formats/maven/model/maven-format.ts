@@ -3,8 +3,10 @@
 import { MarketplaceError } from '../../../model/error.js'
 import { defineFileFormat } from '../../../model/file-format.js'
 import { quoted } from '../../../model/quoted.js'
-import { toCachedName } from './changing-file.js'
+import type { Archetype } from './archetype-catalog.js'
+import { fromCachedName, toCachedName } from './changing-file.js'
 import { versionOfFile } from './file-version.js'
+import { ivyDescriptorOf } from './ivy-path.js'
 import {
   baseVersionOf,
   isMavenVersion,
@@ -52,7 +54,7 @@ export const MAVEN = defineFileFormat({
   // A token with a blank has its scheme already, as in `Basic dXNlcjpwYXNz`.
   authorization: (token) => (token.includes(' ') ? token : `Bearer ${token}`),
   versionsIn: (document) => (JSON.parse(document) as UpstreamListing).files,
-  files: { versionOf, containerOf: () => undefined, manifestOf: pomOf },
+  files: { versionOf, containerOf: () => undefined, manifestOf },
 })
 
 /** The `maven-metadata.xml` of an upstream, as it is kept in memory. */
@@ -67,6 +69,8 @@ export interface UpstreamListing {
   readonly snapshot?: SnapshotState | undefined
   /** Such as `20260131120000`. */
   readonly lastUpdated: string | undefined
+  /** Only of a catalog. */
+  readonly archetypes?: readonly Archetype[]
 }
 
 /** What the metadata of a snapshot says. */
@@ -128,8 +132,10 @@ function versionOf(_: string, file: string): string | undefined {
   return isMavenVersion(version) && isFileName(name) && more.length === 0 && !mayChange ? version : undefined
 }
 
-/** Returns the POM of the release or the build that a file belongs to. Both are named as the cache names them. */
-export function pomOf(name: string, path: string): string {
+/** Returns the POM of the release or the build that a file belongs to, or its `ivy.xml`. Both are named as the cache names them. */
+export function manifestOf(name: string, path: string): string {
+  const descriptor = ivyDescriptorOf(fromCachedName(path))
+  if (descriptor !== undefined) return toCachedName(descriptor)
   const [folder = '', file = ''] = path.split('/')
   return toCachedName(`${folder}/${splitName(name).artifactId}-${versionOfFile({ folder, file })}.pom`)
 }

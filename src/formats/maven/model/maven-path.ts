@@ -1,5 +1,7 @@
 // The layout of a Maven repository.
 import { quietly } from '../../../model/quietly.js'
+import { CATALOG_FILE } from './archetype-catalog.js'
+import { fromIvyPath } from './ivy-path.js'
 import { isFileName, MAVEN } from './maven-format.js'
 import { buildOf, isMavenVersion, SNAPSHOT } from './maven-versions.js'
 
@@ -33,15 +35,21 @@ export interface FolderMetadata {
   readonly groupId: string | undefined
 }
 
+/** The list of all archetypes. */
+export interface Catalog {
+  readonly kind: 'catalog'
+}
+
 /** What a path stands for. With `checksum`, it stands for that checksum of it. */
-export type MavenPath = (VersionFile | SnapshotMetadata | FolderMetadata) & {
+export type MavenPath = (VersionFile | SnapshotMetadata | FolderMetadata | Catalog) & {
   readonly checksum: ChecksumAlgorithm | undefined
 }
 
 /** @param path decoded, without a slash before it @returns undefined if nothing in a repository can have this path */
 export function parseMavenPath(path: string): MavenPath | undefined {
-  const checksum = CHECKSUMS.find((each) => path.endsWith(`.${each}`))
-  const folders = (checksum === undefined ? path : path.slice(0, -checksum.length - 1)).split('/')
+  const { stem, checksum } = splitChecksum(path)
+  if (stem === CATALOG_FILE) return { kind: 'catalog', checksum }
+  const folders = stem.split('/')
   const file = folders.pop() as string
   const folder = folders.at(-1) ?? ''
   const owner = isMavenVersion(folder) ? nameAt(folders.slice(0, -1)) : undefined
@@ -53,6 +61,21 @@ export function parseMavenPath(path: string): MavenPath | undefined {
     return { kind: 'snapshot', name: owner, folder, checksum }
   const [name, groupId] = [nameAt(folders), groupAt(folders)]
   return (name ?? groupId) === undefined ? undefined : { kind: 'metadata', name, groupId, checksum }
+}
+
+/** As {@link parseMavenPath}, for a download. That may also have Ivy's layout. */
+export function parseDownloadPath(path: string): MavenPath | undefined {
+  const { stem, checksum } = splitChecksum(path)
+  const ivy = stem.endsWith(METADATA_FILE) ? undefined : fromIvyPath(stem)
+  if (ivy === undefined) return parseMavenPath(path)
+  const name = quietly(() => MAVEN.normalize(ivy.name, 'path'))
+  const isValid = name === ivy.name && isMavenVersion(ivy.folder) && isFileName(ivy.file)
+  return isValid ? { kind: 'file', ...ivy, checksum } : undefined
+}
+
+function splitChecksum(path: string): Pick<MavenPath, 'checksum'> & { readonly stem: string } {
+  const checksum = CHECKSUMS.find((each) => path.endsWith(`.${each}`))
+  return { stem: checksum === undefined ? path : path.slice(0, -checksum.length - 1), checksum }
 }
 
 /** Returns `GROUP:ARTIFACT` for the folder of an artifact. */
@@ -86,7 +109,12 @@ export function snapshotNameOf(version: string, file: string): string {
   return file.replace(`-${version}`, `-${buildOf(version)?.snapshot ?? version}`)
 }
 
-/** Whether a file only describes others: a POM, a module of Gradle, or a signature. */
+/** Whether a file only describes others: a POM, a module of Gradle or Ivy, or a signature. */
 export function isDescriptor(file: string): boolean {
-  return /\.(pom|module|asc|sigstore\.json)$/.test(file)
+  return /\.(pom|module)$|~ivy\.xml$/.test(file) || signedFileOf(file) !== undefined
+}
+
+/** Returns the file that a signature of OpenPGP or Sigstore is for; undefined for any other name. */
+export function signedFileOf(file: string): string | undefined {
+  return /^(.+)\.(asc|sigstore(\.json)?)$/.exec(file)?.[1]
 }

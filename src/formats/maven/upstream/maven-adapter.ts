@@ -1,5 +1,4 @@
 import { hash } from 'node:crypto'
-import { defineReaders } from '../../../runtime/content/content-reader.js'
 import { defineDocumentReaders } from '../../../runtime/content/expansion.js'
 import type { AbsenceTest, DocumentRequests } from '../../../upstream/document-requests.js'
 import { addressAt, mayDenyWhatItLacks, saysAbsent } from '../../../upstream/document-requests.js'
@@ -15,18 +14,21 @@ import type { CachedEntry, FileId, UpstreamAdapter } from '../../../upstream/ups
 import type { UpstreamResponse } from '../../../upstream/upstream-client.js'
 import { readBody } from '../../../upstream/upstream-client.js'
 import type { ReadDocument, UpstreamEntry } from '../../../upstream/upstream-document.js'
+import { CATALOG_FILE, CATALOG_NAME } from '../model/archetype-catalog.js'
 import { aliasOfCachedName, fromCachedName, toCachedName } from '../model/changing-file.js'
+import { toIvyPath } from '../model/ivy-path.js'
 import { folderOf, splitName } from '../model/maven-format.js'
 import { METADATA_FILE } from '../model/maven-path.js'
-import { announcesModule, inspectCachedPom, licenseInPoms } from './maven-contents.js'
-import { mergeMavenListings, readMavenListing } from './maven-listing.js'
+import { announcesModule, isIvyDescriptor, licenseInPoms, MANIFEST_READERS } from './maven-contents.js'
+import { mergeMavenListings, readArchetypeCatalog, readMavenListing } from './maven-listing.js'
 
 const METADATA_BYTES_MAX = 16 * 1024 * 1024
+const CATALOG_BYTES_MAX = 64 * 1024 * 1024
 const CHECKSUM_BYTES_MAX = 4 * 1024
 
 export const MAVEN_UPSTREAM_READERS = {
-  ...defineDocumentReaders({ readMavenListing, mergeMavenListings }),
-  ...defineReaders({ inspectCachedPom }),
+  ...defineDocumentReaders({ readMavenListing, readArchetypeCatalog, mergeMavenListings }),
+  ...MANIFEST_READERS,
 }
 
 /** What an upstream says about one file. It is kept beside the cached bytes. */
@@ -47,10 +49,14 @@ export const MAVEN_ADAPTER: UpstreamAdapter = {
     return { hash: sha1, lacks, alias: aliasOfCachedName(version) }
   },
   async inspect({ version, manifest }, content, { read, isMissing }) {
+    if (isIvyDescriptor(version)) {
+      const about = await read(MANIFEST_READERS.inspectCachedIvyFile, version, content)
+      return { license: about.license, manifest: JSON.stringify({ ...JSON.parse(manifest), ...about }) }
+    }
     if (!version.endsWith('.pom')) return {}
     const module = (aliasOfCachedName(version) ?? version).replace(/pom$/, 'module')
     const lacks = (await announcesModule(content)) && (await isMissing(module)) ? module : undefined
-    const about = await read(MAVEN_UPSTREAM_READERS.inspectCachedPom, version, content)
+    const about = await read(MANIFEST_READERS.inspectCachedPom, version, content)
     return { license: about.license, manifest: JSON.stringify({ ...JSON.parse(manifest), lacks, ...about }) }
   },
   licenseOf: licenseInPoms,
@@ -65,13 +71,30 @@ const isAbsent: AbsenceTest = (response, requests) => {
   return response.status === 409 || saysAbsent(response, requests)
 }
 
-/** Object stores read a bare plus as a blank. */
 function pathOf(artifact: string, ...below: readonly string[]): string {
-  return [folderOf(artifact), ...below].join('/').replaceAll('+', '%2B')
+  return escapedPath([folderOf(artifact), ...below].join('/'))
+}
+
+/** Object stores read a bare plus as a blank. */
+function escapedPath(path: string): string {
+  return path.replaceAll('+', '%2B')
+}
+
+async function fetchCatalog(requests: DocumentRequests): Promise<ReadDocument | undefined> {
+  const answer = await requests.get(
+    CATALOG_FILE,
+    UNENCODED,
+    (response) => receiveDocument(requests, CATALOG_FILE, response, CATALOG_BYTES_MAX),
+    isAbsent,
+  )
+  if (answer === undefined) return undefined
+  const reading = requests.read(MAVEN_UPSTREAM_READERS.readArchetypeCatalog, answer.body)
+  return reading.catch(failUnusable(requests, CATALOG_FILE))
 }
 
 /** @param name `GROUP:ARTIFACT`, perhaps followed by `/SNAPSHOT` */
 async function list(name: string, requests: DocumentRequests): Promise<ReadDocument | undefined> {
+  if (name === CATALOG_NAME) return fetchCatalog(requests)
   const [artifact = '', ...snapshot] = name.split('/')
   const path = pathOf(artifact, ...snapshot, METADATA_FILE)
   const answer = await requests.get(
@@ -94,7 +117,8 @@ async function lookUpFile(
   requests: DocumentRequests,
 ): Promise<UpstreamEntry | undefined> {
   const file = fromCachedName(version)
-  const path = pathOf(name, file)
+  const ivyPath = toIvyPath(name, file)
+  const path = ivyPath === undefined ? pathOf(name, file) : escapedPath(ivyPath)
   const found = await headersOfFile(requests, path, isAbsent)
   if (found === undefined) return undefined
   const { headers, sizeBytes, modifiedAtMs, validator } = found

@@ -3,8 +3,7 @@ import { unpackedText } from '../../../runtime/content/expansion.js'
 import { jsonDocument } from '../../../upstream/document-text.js'
 import type { MergedPart, ReadDocument } from '../../../upstream/upstream-document.js'
 import { withinEntryLimit } from '../../../upstream/upstream-document.js'
-import type { ReadMetadata } from '../archive/read-metadata.js'
-import { readMetadata } from '../archive/read-metadata.js'
+import { readCatalog, readMetadata } from '../archive/read-metadata.js'
 import { folderOfFile } from '../model/file-version.js'
 import type { UpstreamListing } from '../model/maven-format.js'
 import { METADATA_FILE } from '../model/maven-path.js'
@@ -12,7 +11,7 @@ import { newestOfAll } from '../model/newest-versions.js'
 
 /** Reads a `maven-metadata.xml`. Each version is listed by its POM. @throws Error that says what is wrong with it */
 export function readMavenListing(body: Uint8Array, artifactId: string): ReadDocument {
-  const { versions, ...others } = metadataIn(body)
+  const { versions, ...others } = withProblemsNamed('metadata', () => readMetadata(body))
   const files = versions.map((version) => `${version}/${artifactId}-${version}.pom`)
   const listing: UpstreamListing = { files, ...others }
   // A document without entries would count as missing.
@@ -24,11 +23,18 @@ export function readMavenListing(body: Uint8Array, artifactId: string): ReadDocu
   }
 }
 
-function metadataIn(body: Uint8Array): ReadMetadata {
+/** Reads an `archetype-catalog.xml`. @throws Error that says what is wrong with it */
+export function readArchetypeCatalog(body: Uint8Array): ReadDocument {
+  const archetypes = withProblemsNamed('catalog', () => readCatalog(body))
+  const listing: UpstreamListing = { files: [], plugins: [], lastUpdated: undefined, archetypes }
+  return { document: jsonDocument(listing), versions: [{ version: METADATA_FILE }] }
+}
+
+function withProblemsNamed<T>(what: string, read: () => T): T {
   try {
-    return readMetadata(body)
+    return read()
   } catch (cause) {
-    throw cause instanceof XmlProblem ? new Error(`its metadata ${cause.message}`, { cause }) : cause
+    throw cause instanceof XmlProblem ? new Error(`its ${what} ${cause.message}`, { cause }) : cause
   }
 }
 
@@ -38,6 +44,8 @@ export function mergeMavenListings(parts: readonly MergedPart[]): Uint8Array {
   const [first] = listings
   const files = parts.flatMap(({ versions }) => versions.filter((each) => each !== METADATA_FILE))
   const plugins = listings.flatMap(({ plugins }) => plugins)
+  if (first?.archetypes !== undefined)
+    return jsonDocument({ ...first, archetypes: listings.flatMap(({ archetypes = [] }) => archetypes) })
   if (first?.snapshot !== undefined) return jsonDocument({ ...first, files, plugins })
   const newest = newestOfAll(listings.map((each) => ({ ...each, versions: each.files.map(folderOfFile) })))
   return jsonDocument({ ...newest, files, plugins })

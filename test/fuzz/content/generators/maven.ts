@@ -1,4 +1,4 @@
-import { dependingOn, MIT, parentOf, pomOf } from '../../../integration/pom-fixture.js'
+import { dependingOn, elementsOf, MIT, parentOf, pomOf } from '../../../integration/pom-fixture.js'
 import { zipOf } from '../../../integration/wheel-fixture.js'
 import { type Generators, within } from '../filler.js'
 import { type Files, ZIP_FILES } from './archive.js'
@@ -65,3 +65,26 @@ export const PLUGIN_JARS: Generators<Buffer> = {
   ...within('plugin.xml', XML_NODES, jarOf),
   ...within('a jar', ZIP_FILES, (files) => jarOf('', files)),
 }
+
+const IVY_INFO: Generators<string> = {
+  ...XML_NODES,
+  'width: licenses': (fill) => fill.join((name) => `<license name="gpl ${name}"/>`),
+  'length: the description': (fill) => element('description', fill.repeat('a ')),
+}
+
+export const IVY_FILES = within('an ivy.xml', IVY_INFO, (info) =>
+  Buffer.from(element('ivy-module', element('info', `<license name="MIT"/>${info}`))),
+)
+
+const archetype = (name: string, more = '') => element('archetype', elementsOf(`g:${name}:1`) + more)
+
+const ARCHETYPES: Generators<string> = {
+  ...XML_NODES,
+  'width: archetypes': (fill) => fill.join((name) => archetype(name)),
+  'length: a description': (fill) => archetype('b', element('description', fill.repeat('&lt;'))),
+  'repetition: one archetype': (fill) => fill.repeat(archetype('b')),
+}
+
+export const ARCHETYPE_CATALOGS = within('a catalog', ARCHETYPES, (entries) =>
+  Buffer.from(element('archetype-catalog', element('archetypes', archetype('a') + entries))),
+)
