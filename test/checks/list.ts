@@ -351,10 +351,19 @@ export const CHECKS: readonly Check[] = [
   {
     name: 'maven',
     proves: 'Maven 3.8, 3.9 and 4, Gradle and sbt deploy and build, also while the leader is killed',
-    command: 'make maven QUICK=1',
+    command: "make maven QUICK=1 PARTS='tools plugins kills versions upstreams'",
     needs: ['build-tools', 'ip', 'network'],
     seconds: 600,
     guards: ['src/formats/maven', 'test/maven'],
+  },
+  {
+    name: 'maven-teams',
+    proves:
+      "builds with folders, logins and old plugins work after setup, and so do the manual's scripts for CI",
+    command: "make maven PARTS='teams sbt ci'",
+    needs: ['build-tools', 'ip', 'network'],
+    seconds: 800,
+    guards: ['src/formats/maven', 'test/maven', 'docs/maven.md'],
   },
   {
     name: 'nexus',

@@ -2,7 +2,7 @@
 //
 //   node test/maven/main.mjs          all parts, with three killed leaders
 //   node test/maven/main.mjs --quick  one leader, a tenth of the versions, and no real project
-//   node test/maven/main.mjs tools    some of the parts: versions, tools, plugins, kills, project, upstreams
+//   node test/maven/main.mjs tools    some of the parts: versions, tools, plugins, kills, project, upstreams, teams, sbt, ci
 //
 // Each part first runs with the network, and fills a local repository from Central. That is the upstream of the run that counts.
 import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs'
@@ -13,14 +13,16 @@ import { startRegistry } from '../python/registry.mjs'
 import { check, exitWithVerdict } from '../upstream/checks.mjs'
 import { runMarket } from '../upstream/claimed-cluster.mjs'
 import { runWithLoopbackOnly } from '../upstream/loopback-only.mjs'
+import { runCiJobs } from './ci-jobs.mjs'
 import { deployInTurn, useGradlePlugin, useMavenPlugin, workDuringKills } from './deploys.mjs'
 import { buildApplication } from './real-project.mjs'
 import { buildWithSeveralUpstreams } from './several-upstreams.mjs'
+import { deploySingleFiles, keepGradleLogins, keepMavenBuilds, keepSbtBuilds } from './team-builds.mjs'
 import { Builder, installMavens, MAVENS } from './tools.mjs'
 import { CACHE, startUpstream } from './upstream.mjs'
 import { compareWithMaven } from './versions.mjs'
 
-const PARTS = ['tools', 'plugins', 'kills', 'project', 'versions', 'upstreams']
+const PARTS = ['tools', 'plugins', 'kills', 'project', 'versions', 'upstreams', 'teams', 'sbt', 'ci']
 const POLL_MS = 2_000
 const DEPENDENCIES_MIN = 200
 // `--isolated` is for the second start of this program, inside the network namespace.
@@ -129,6 +131,13 @@ async function run(parts) {
       await check('a plugin of Maven is found by its prefix', () => useMavenPlugin(newBuilder))
       await check('a plugin of Gradle is found by its marker', () => useGradlePlugin(newBuilder))
     }
+    if (parts.includes('teams')) {
+      await keepMavenBuilds(newBuilder)
+      await deploySingleFiles(registry, newBuilder)
+      await keepGradleLogins(newBuilder)
+    }
+    if (parts.includes('sbt')) await keepSbtBuilds(registry, newBuilder)
+    if (parts.includes('ci')) await runCiJobs(registry)
     if (parts.includes('kills') && isolated)
       await check('deploys and builds go on while leaders are killed', () =>
         workDuringKills(registry, newBuilder, quick ? 1 : 3),

@@ -9,7 +9,7 @@ import { formatOfTool, setupOf, type Tool, type ToolPlace } from './tool-files.j
 const ANSWER_MS_MAX = 5_000
 
 /** What the settings of a tool may need to know about the registry. */
-type RegistryAnswer = Pick<ToolPlace, 'ownNames' | 'hasUpstream'>
+type RegistryAnswer = Pick<ToolPlace, 'ownNames' | 'hasUpstream' | 'upstreamUrls'>
 
 /**
  * Asks the registry for what the setup of a tool needs: whether it has an upstream of the format, and its reserved patterns and packages.
@@ -28,12 +28,13 @@ export async function askRegistry(
   const prefix = FORMATS[format].qualifiedName('')
   const ask = async (client: MarketplaceClient): Promise<RegistryAnswer> => {
     const { upstreams, reserved } = await client.upstreams.list()
-    const hasUpstream = upstreams.some(({ protocol }) => protocol === format)
-    if (!needsOwnNames) return { hasUpstream }
+    const upstreamUrls = upstreams.filter(({ protocol }) => protocol === format).map(({ url }) => url)
+    const hasUpstream = upstreamUrls.length > 0
+    if (!needsOwnNames) return { hasUpstream, upstreamUrls }
     const packages = await allEntries((page) => client.registry.listPackages(`${prefix}*` as Namespace, page))
     const names: string[] = [...reserved, ...packages.map(({ id }) => id.name)]
     const ownNames = names.filter((name) => name.startsWith(prefix)).map((name) => name.slice(prefix.length))
-    return { hasUpstream, ownNames }
+    return { hasUpstream, upstreamUrls, ownNames }
   }
   try {
     const there = context.hasCluster ? context : context.at(url)

@@ -247,7 +247,10 @@ async function removeMovedToken(
   if (moved === undefined) return undefined
   await keepKey(context, moved)
   const { token, tokenCopy = token } = toolFiles(tool, place)
-  await editAll(context, [{ ...tokenCopy, isSecret: true, settings: [{ at: tokenCopy.at, value: '' }] }])
+  // A token in another file is stored with its host.
+  const places = new Set([tokenCopy, token].filter(({ path }) => path === tokenCopy.path))
+  const settings = [...places].map(({ at }) => ({ at, value: '' }))
+  await editAll(context, [{ ...tokenCopy, isSecret: true, settings }])
   return moved
 }
 

@@ -5,6 +5,7 @@ import { IMAGE_TOOLS, type ImageTool, imageLogin, isImageTool } from '../../form
 import { isOpenUrl } from '../../model/address.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { CommandContext } from '../command-context.js'
+import { WHOLE_TEXT } from './line-settings.js'
 import { readSetting } from './settings-file.js'
 import { setupOf, type Tool, type ToolPlace, toolFiles } from './tool-files.js'
 import { findSigner, findToolToken, type ToolToken } from './tool-token.js'
@@ -86,7 +87,9 @@ export async function movedToken(tool: Tool, place: ToolPlace): Promise<string |
 
 /** Returns the addresses of the registry in the user's files, beside those that `setup` would write. */
 function storedAddresses(tool: Tool, place: ToolPlace) {
-  const pairs = toolFiles(tool, place).user.flatMap((file) =>
+  // A script can change with a new release, although its address stays.
+  const files = toolFiles(tool, place).user.filter(({ format }) => format !== WHOLE_TEXT)
+  const pairs = files.flatMap((file) =>
     file.settings
       .filter(({ value }) => String(value).includes(place.url))
       .map(async ({ at, value }) => ({ stored: await readSetting(file, at), wanted: value })),

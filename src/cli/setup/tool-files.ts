@@ -31,6 +31,8 @@ export interface ToolPlace {
   readonly ownNames?: readonly string[] | undefined
   /** Whether the registry has an upstream of the tool's format. Absent if it was not asked, or did not tell. */
   readonly hasUpstream?: boolean | undefined
+  /** The addresses of those upstreams. */
+  readonly upstreamUrls?: readonly string[] | undefined
   /** File of the private CA of the gateway. */
   readonly authority?: string | undefined
   /** Whether the user has a private CA that may be for other servers only. */

@@ -1,7 +1,12 @@
 import { LockProblem } from '../../../cli/audit/lock-reader.js'
 import type { FormatCommands } from '../../../cli/format-commands.js'
+import { gradleFiles } from './gradle-files.js'
 import { GRADLE_LOCK_NAMES, isGradleLock, readGradleLock } from './gradle-lock.js'
-import { MAVEN_TOOLS } from './maven-files.js'
+import { mavenFiles } from './maven-settings.js'
+import { sbtFiles } from './sbt-files.js'
+
+/** All downloads of these tools come from the registry then, so it needs upstreams. */
+const MAVEN_TOOLS = { maven: mavenFiles, gradle: gradleFiles, sbt: sbtFiles }
 
 /** It has no publisher: its build tools deploy over HTTP. */
 export const MAVEN_COMMANDS: FormatCommands = {
@@ -9,7 +14,8 @@ export const MAVEN_COMMANDS: FormatCommands = {
     tools: ['maven', 'gradle', 'sbt'],
     sharing: ['maven', 'gradle', 'sbt'],
     paths: ['/maven'],
-    // Their settings are the user's, so it does not matter where the project begins.
+    needsUpstream: true,
+    // Their settings are the user's. The project is only read for the repositories that it names.
     manifest: 'pom.xml',
     workspaceMembers: () => undefined,
     files: (place, tool) => MAVEN_TOOLS[tool as keyof typeof MAVEN_TOOLS](place),

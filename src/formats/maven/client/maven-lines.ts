@@ -1,11 +1,27 @@
 import type { FormatTools } from '../../../client/format-tools.js'
 import { MAVEN, splitName } from '../model/maven-format.js'
 import { baseVersionOf } from '../model/maven-versions.js'
+import { ciScripts } from './ci-scripts.js'
 
 const TOOLS = ['maven', 'gradle', 'sbt'] as const
 
 const DEPLOY = { maven: 'mvn deploy', gradle: 'gradle publish', sbt: 'sbt publish' } as const
 const BUILD = { maven: 'mvn verify', gradle: 'gradle build', sbt: 'sbt compile' } as const
+
+export const MAVEN_PRESETS = {
+  central: { title: 'Maven Central', name: 'central', url: 'https://repo.maven.apache.org/maven2' },
+  google: {
+    title: "Google's Maven repository",
+    name: 'google',
+    url: 'https://dl.google.com/dl/android/maven2',
+  },
+  gradlePlugins: { title: "Gradle's plugins", name: 'gradle-plugins', url: 'https://plugins.gradle.org/m2' },
+  sbtPlugins: {
+    title: "sbt's older plugins",
+    name: 'sbt-plugins',
+    url: 'https://repo.scala-sbt.org/scalasbt/sbt-plugin-releases',
+  },
+} as const
 
 /** Maven's tools have no command that adds a dependency, so people get the lines for their build files. */
 export const MAVEN_TOOL_LINES: FormatTools = {
@@ -36,11 +52,8 @@ export const MAVEN_TOOL_LINES: FormatTools = {
     - ggen-market setup maven ${url}
     - mvn --batch-mode deploy`,
   },
-  presets: [
-    { title: 'Maven Central', name: 'central', url: 'https://repo.maven.apache.org/maven2' },
-    { title: "Google's Maven repository", name: 'google', url: 'https://dl.google.com/dl/android/maven2' },
-    { title: "Gradle's plugins", name: 'gradle-plugins', url: 'https://plugins.gradle.org/m2' },
-  ],
+  ciScripts,
+  presets: Object.values(MAVEN_PRESETS),
   readDependency: (text) => ({
     requirement: text,
     notes: text === '*' ? ['managed by a parent or a BOM'] : [],
