@@ -1,29 +1,46 @@
-import { readdirSync } from 'node:fs'
-import { join } from 'node:path'
-import { childrenOf, elementAt, type XmlElement } from '../../../archive/xml-tree.js'
+import { basename, dirname, join } from 'node:path'
+import { childrenOf, elementAt } from '../../../archive/xml-tree.js'
 import type { FileSetting } from '../../../cli/setup/file-setting.js'
 import { isSameAddress, type OtherSetting, textOf } from '../../../cli/setup/other-settings.js'
 import type { FormatSetup, ToolFiles, ToolPlace } from '../../../cli/setup/tool-files.js'
 import { rootOf } from '../../../cli/setup/xml-settings.js'
-import { quietly } from '../../../model/quietly.js'
 import { NUGET } from '../model/nuget-format.js'
-import { entriesIn, NUGET_CONFIG, sourcesDroppedFor } from './nuget-config.js'
+import {
+  CONFIG_NAMES,
+  type ConfigEntry,
+  type ConfigFile,
+  configIn,
+  type DotnetSettings,
+  entriesOfFolder,
+  filesBelow,
+  inheritedFiles,
+  isFeed,
+  isSameKey,
+  mergedSettings,
+  PUBLIC_SOURCE,
+  userFolderOf,
+} from './dotnet-settings.js'
+import { entriesIn, NUGET_CONFIG } from './nuget-config.js'
 
 /** The name of the source. */
 const NAME = 'ggen-market'
 const FEED = `${NUGET.basePath}/v3/index.json`
 const LOGIN_FEED = `${NUGET.basePath}/login/v3/index.json`
-/** In the order in which NuGet looks for them. */
-const CONFIG_NAMES = ['nuget.config', 'NuGet.config', 'NuGet.Config'] as const
+
+/** The files of a project that can name sources. */
+const WITH_SOURCES = /^nuget\.config$|\.(props|targets|[a-z]{2}proj)$/i
+/** Properties of MSBuild that replace the sources of the settings, or add to them. */
+const SOURCE_PROPERTY = /<(RestoreSources|RestoreAdditionalProjectSources)\b[^<>]*>([^<]*)/g
 
 export const DOTNET_SETUP: FormatSetup = {
   tools: ['dotnet'],
   sharing: ['dotnet'],
   paths: [FEED, LOGIN_FEED, NUGET.basePath],
+  needsUpstream: true,
   manifest: CONFIG_NAMES[0],
   // All projects below a folder read its settings.
   workspaceMembers: (_, folder) =>
-    namesIn(folder).some((name) => /^nuget\.config$|\.slnx?$/i.test(name)) ? ['**'] : undefined,
+    entriesOfFolder(folder).some(({ name }) => /^nuget\.config$|\.slnx?$/i.test(name)) ? ['**'] : undefined,
   files: dotnetFiles,
   async ask(run) {
     const quiet = {
@@ -37,37 +54,38 @@ export const DOTNET_SETUP: FormatSetup = {
   },
 }
 
-function namesIn(folder: string): string[] {
-  return quietly(() => readdirSync(folder)) ?? []
-}
-
-function dotnetFiles({ url, project, home, env, authority, mayNeedAuthority }: ToolPlace): ToolFiles {
-  const path = join(project, CONFIG_NAMES.find((name) => namesIn(project).includes(name)) ?? CONFIG_NAMES[0])
-  const before = NUGET_CONFIG.read(textOf(path), ['packageSources', NAME])
+function dotnetFiles(place: ToolPlace): ToolFiles {
+  const { url, project, authority, mayNeedAuthority } = place
+  const path = configIn(project) ?? join(project, CONFIG_NAMES[0])
+  const text = textOf(path)
+  const written = NUGET_CONFIG.read(text, ['packageSources', NAME])
   // A project that needs restricted packages has chosen the other address by hand.
-  const registry = url + (String(before).endsWith(LOGIN_FEED) ? LOGIN_FEED : FEED)
+  const registry = url + (String(written).endsWith(LOGIN_FEED) ? LOGIN_FEED : FEED)
+
+  const inherited = inheritedFiles(place)
+  const before = mergedSettings([...inherited, { path, text }])
+  const sources = sourceSettings({ path, text }, before, registry)
+  const edited = sources.reduce((each, setting) => NUGET_CONFIG.edit(each, setting) ?? each, text)
+  const after = mergedSettings([...inherited, { path, text: edited }])
   const settings: FileSetting[] = [
-    { at: ['packageSources', NAME], value: registry, isEntry: true },
+    ...sources,
+    ...mappingSettings(after),
     { at: ['config', 'defaultPushSource'], value: NAME },
   ]
+
   // NuGet reads every file in this folder, beside the user's own.
-  const own = join(
-    process.platform === 'win32' ? (env.APPDATA ?? home) : join(home, '.nuget'),
-    `NuGet/config/${NAME}.config`,
-  )
+  const own = join(userFolderOf(place), `config/${NAME}.config`)
   const credentials = ['packageSourceCredentials', NAME] as const
-  const conflict = mappingConflict(path)
-  const dropped = conflict === undefined ? sourcesDroppedFor(textOf(path), NAME) : []
   return {
     registry,
-    project: [{ path, format: NUGET_CONFIG, settings, conflict }],
+    project: [{ path, format: NUGET_CONFIG, settings }],
     // The token belongs to the name of the source. This says which registry it is from.
     user: [{ path: own, format: NUGET_CONFIG, settings: [{ at: ['config', 'ggenMarketUrl'], value: url }] }],
     token: { path: own, format: NUGET_CONFIG, at: [...credentials, 'ClearTextPassword'] },
     beside: [{ at: [...credentials, 'Username'], value: 'token' }],
-    otherSettings: () => otherSources(path, registry),
+    otherSettings: () => [...otherSources(place, path, registry), ...sourcesBelow(project, registry)],
     notes: [
-      ...dropped.map(noteAboutDropped),
+      ...lossNotes(before, after, place),
       ...(authority || mayNeedAuthority
         ? [
             `.NET must trust the CA of the registry: add ${authority ?? 'it'} to those of your system. On Linux, SSL_CERT_FILE can name it too`,
@@ -77,39 +95,105 @@ function dotnetFiles({ url, project, home, env, authority, mayNeedAuthority }: T
   }
 }
 
-function noteAboutDropped({ attributes: { key, value = '' } }: XmlElement): string {
-  const help = isFeed(value)
-    ? 'An admin can add it as an upstream: ggen-market upstream add --help'
-    : 'Publish the packages of that folder, or move its line below the <clear />'
-  return `this project no longer uses the source ${key}. ${help}`
+/**
+ * Makes the registry the only feed. A `<clear />` does that for everybody who builds the project, but it drops folders too. So beside a folder,
+ * each feed is disabled by its name. In both ways, a feed stays that somebody has put after the registry.
+ */
+function sourceSettings(file: ConfigFile, before: DotnetSettings, registry: string): FileSetting[] {
+  const source: FileSetting = { at: ['packageSources', NAME], value: registry }
+  if (before.sources.every(isFeed)) return [{ ...source, isEntry: true }]
+  const section = elementAt(rootOf(file.text), 'packageSources')
+  const ownKeys = entriesIn(section).map(({ attributes }) => attributes.key ?? '')
+  const position = ownKeys.findIndex((key) => isSameKey(key, NAME))
+  const staying = position < 0 ? [] : ownKeys.slice(position)
+  const feeds = new Set(before.sources.filter(isFeed).map(({ key }) => key))
+  // Most other people who build the project inherit this one.
+  if (childrenOf(section, 'clear').length === 0) feeds.add(PUBLIC_SOURCE)
+  const disabled = [...feeds].filter((key) => key !== NAME && !staying.includes(key))
+  return [
+    source,
+    ...disabled.map((key): FileSetting => ({ at: ['disabledPackageSources', key], value: 'true' })),
+  ]
 }
 
-/** Any other source is a folder. */
-function isFeed(source: string): boolean {
-  return /^https?:/i.test(source)
+/** Gives the registry the patterns of the sources that are off. An entry replaces an inherited one, so it repeats those that it has. */
+function mappingSettings(settings: DotnetSettings): FileSetting[] {
+  const stranded = strandedMappings(settings)
+  if (stranded.length === 0) return []
+  const patterns = new Set([...ownPatterns(settings), ...stranded.flatMap((each) => each.patterns)])
+  return [...patterns].map((value) => ({ at: ['packageSourceMapping', NAME], value, isEntry: true }))
 }
 
-function sectionIn(path: string, name: string): XmlElement | undefined {
-  return elementAt(rootOf(textOf(path)), name)
+function ownPatterns({ mapping }: DotnetSettings): readonly string[] {
+  return mapping.find(({ key }) => isSameKey(key, NAME))?.patterns ?? []
 }
 
-/** With a mapping, NuGet asks only the sources that it names. */
-function mappingConflict(path: string): string | undefined {
-  const mapped = childrenOf(sectionIn(path, 'packageSourceMapping'), 'packageSource')
-  if (mapped.length === 0 || mapped.some(({ attributes }) => attributes.key === NAME)) return undefined
-  return `its packageSourceMapping leaves out ${NAME}, so dotnet would find no package. Remove the mapping, or give its patterns to the key ${NAME}`
+/** Lists the mappings with a pattern that leads to no enabled source. Packages that fit it get the error NU1100. */
+function strandedMappings({ mapping, sources }: DotnetSettings): DotnetSettings['mapping'] {
+  const enabled = mapping.filter(({ key }) => sources.some((each) => isSameKey(each.key, key)))
+  const served = new Set(enabled.flatMap(({ patterns }) => patterns.map((each) => each.toLowerCase())))
+  return mapping.filter(({ patterns }) => patterns.some((each) => !served.has(each.toLowerCase())))
 }
 
-function otherSources(place: string, registry: string): OtherSetting[] {
-  const entries = (section: string) =>
-    entriesIn(sectionIn(place, section)).map(({ attributes }) => attributes)
-  const settings = entries('packageSources')
-    .filter(({ value = '' }) => isFeed(value) && !isSameAddress(value, registry))
-    .map(({ key }): OtherSetting => ({ place, name: `the source ${key}`, effect: 'adds' }))
-  // NuGet does not read the value of such an entry.
-  if (entries('disabledPackageSources').some(({ key }) => key === NAME))
-    settings.push({ place, name: 'disabledPackageSources', effect: 'wins' })
-  if (mappingConflict(place) !== undefined)
-    settings.push({ place, name: `a packageSourceMapping without ${NAME}`, effect: 'adds' })
-  return settings
+/** Says what the project no longer gets. */
+function lossNotes(before: DotnetSettings, after: DotnetSettings, { hasUpstream }: ToolPlace): string[] {
+  const dropped = before.sources.filter(({ key }) => !after.sources.some((each) => isSameKey(each.key, key)))
+  const isPublic = ({ value }: ConfigEntry) => /^https?:\/\/(api|www)\.nuget\.org\//i.test(value)
+  const notes = dropped
+    .filter((each) => !isPublic(each))
+    .map(
+      ({ key, place }) =>
+        `this project no longer uses the source ${key} of ${place}. An admin can add it as an upstream: ggen-market upstream add --help`,
+    )
+  for (const { key, patterns } of strandedMappings(after))
+    notes.push(`packageSourceMapping now gives ${NAME} the patterns of ${key}: ${patterns.join(', ')}`)
+  if (hasUpstream === true || after.sources.some(isPublic)) return notes
+  const lost = after.hasAuditSources
+    ? 'public packages are not found'
+    : "public packages are not found, and NuGet's audit knows only the advisories that an admin has imported"
+  const help = 'An admin adds one: ggen-market upstream add nuget-org'
+  if (hasUpstream === false)
+    notes.push(`warning: the registry has no upstream for NuGet, so ${lost}. ${help}`)
+  else if (dropped.some(isPublic)) notes.push(`if the registry has no upstream for NuGet, ${lost}. ${help}`)
+  return notes
+}
+
+function otherFeeds(sources: readonly ConfigEntry[], registry: string): OtherSetting[] {
+  return sources
+    .filter((each) => isFeed(each) && !isSameAddress(each.value, registry))
+    .map(({ key, place }) => ({ place, name: `the source ${key}`, effect: 'adds' }))
+}
+
+/** Reads the file of the project, and those that it inherits. */
+function otherSources(place: ToolPlace, path: string, registry: string): OtherSetting[] {
+  const settings = mergedSettings([...inheritedFiles(place), { path, text: textOf(path) }])
+  const disabling = settings.disabled.find(({ key }) => key === NAME)
+  if (disabling !== undefined)
+    return [{ place: disabling.place, name: 'disabledPackageSources', effect: 'wins' }]
+  if (!settings.sources.some(({ key }) => isSameKey(key, NAME))) return []
+  const unmapped = ownPatterns(settings).length === 0 ? settings.mapping : strandedMappings(settings)
+  return [
+    ...otherFeeds(settings.sources, registry),
+    ...unmapped.map(
+      ({ key, place }): OtherSetting => ({
+        place,
+        name: `a packageSourceMapping that gives ids to ${key} and not to ${NAME}`,
+        effect: 'adds',
+      }),
+    ),
+  ]
+}
+
+/** Reads the settings of subfolders, and the files of MSBuild. `setup` changes neither. */
+function sourcesBelow(project: string, registry: string): OtherSetting[] {
+  return filesBelow(project, WITH_SOURCES).flatMap((place): OtherSetting[] => {
+    if (basename(place).toLowerCase() === CONFIG_NAMES[0]) {
+      if (dirname(place) === project) return []
+      return otherFeeds(mergedSettings([{ path: place, text: textOf(place) }]).sources, registry)
+    }
+    const isOther = (value: string) => isFeed({ value }) && !isSameAddress(value, registry)
+    return [...textOf(place).matchAll(SOURCE_PROPERTY)]
+      .filter(([, , list = '']) => list.split(/[;\s]+/).some(isOther))
+      .map(([, name]) => ({ place, name: `a feed in ${name}`, effect: 'adds' }))
+  })
 }

@@ -7,7 +7,10 @@ import { rootOf, withChild, XML_ENCODINGS } from '../../../cli/setup/xml-setting
 const EMPTY = '<?xml version="1.0" encoding="utf-8"?>\n<configuration>\n</configuration>\n'
 const CLEAR = '<clear />'
 
-/** The keys of a setting are those of its sections, and then the `key` of an `<add>`. With `isEntry`, it is a source, and the only one. */
+/**
+ * The keys of a setting are those of its sections, and then the `key` of an `<add>`. A source with `isEntry` becomes the only one.
+ * In `packageSourceMapping`, the last key names a source, and the value is one of its patterns.
+ */
 export const NUGET_CONFIG: FileFormat = {
   edit,
   read: (text, at) => entryAt(rootOf(text), at)?.attributes.value,
@@ -15,28 +18,27 @@ export const NUGET_CONFIG: FileFormat = {
 }
 
 /** Returns the entries of a section that count: those after its first `<clear />`. NuGet ignores a second one. */
-export function entriesIn(section: XmlElement | undefined): XmlElement[] {
+export function entriesIn(section: XmlElement | undefined, entryName = 'add'): XmlElement[] {
   const children = childrenOf(section)
   const afterClear = children.slice(children.findIndex(({ name }) => name === 'clear') + 1)
-  return afterClear.filter(({ name }) => name === 'add')
+  return afterClear.filter(({ name }) => name === entryName)
 }
 
-/** Returns the sources of a file that stop counting when an edit makes this one the only source. */
-export function sourcesDroppedFor(text: string, key: string): XmlElement[] {
-  const sources = (of: string) => entriesIn(elementAt(rootOf(of), 'packageSources'))
-  const edited = edit(text, { at: ['packageSources', key], value: '', isEntry: true }) ?? text
-  const remaining = new Set(sources(edited).map(({ attributes }) => attributes.key))
-  return sources(text).filter(({ attributes }) => !remaining.has(attributes.key))
+/** Returns the patterns of a `<packageSource>`. */
+export function patternsIn(source: XmlElement | undefined): string[] {
+  return childrenOf(source, 'package').flatMap(({ attributes }) => attributes.pattern ?? [])
 }
 
-function entryAt(root: XmlElement | undefined, at: readonly string[]): XmlElement | undefined {
+function entryAt(root: XmlElement | undefined, at: readonly string[], name = 'add'): XmlElement | undefined {
   const key = at.at(-1)?.toLowerCase()
-  const entries = entriesIn(elementAt(root, ...at.slice(0, -1)))
+  const entries = entriesIn(elementAt(root, ...at.slice(0, -1)), name)
   return entries.findLast(({ attributes }) => attributes.key?.toLowerCase() === key)
 }
 
 function edit(given: string, setting: FileSetting): string | undefined {
   const text = given.trim() === '' ? EMPTY : given
+  if (rootOf(text)?.name !== 'configuration') return undefined
+  if (setting.at[0] === 'packageSourceMapping') return withPattern(text, setting)
   return withEntry(setting.isEntry ? withClearArranged(text, setting.at) : text, setting)
 }
 
@@ -56,33 +58,38 @@ function withClearArranged(text: string, at: readonly string[]): string {
   return before + CLEAR + blanks + text.slice(source.start)
 }
 
-function withEntry(text: string, { at, value, isEntry: isSource }: FileSetting): string | undefined {
-  const root = rootOf(text)
-  if (root?.name !== 'configuration') return undefined
-  const sections = at.slice(0, -1)
-  const content = String(value).replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('"', '&quot;')
-  const isPlain = isSource && String(value).startsWith('http:')
-  const entry = `<add key="${at.at(-1)}" value="${content}"${isPlain ? ' allowInsecureConnections="true"' : ''} />`
-  const old = entryAt(root, at)
-  if (
-    old?.attributes.value === String(value) &&
-    (!isPlain || old.attributes.allowInsecureConnections === 'true')
-  )
-    return text
-  if (old !== undefined) return text.slice(0, old.start) + entry + text.slice(old.end)
+function withEntry(text: string, { at, value, isEntry: isOnlySource }: FileSetting): string {
+  const isPlain = at[0] === 'packageSources' && String(value).startsWith('http:')
+  const insecure = isPlain ? ' allowInsecureConnections="true"' : ''
+  const entry = `<add key="${escaped(at.at(-1))}" value="${escaped(value)}"${insecure} />`
+  const old = entryAt(rootOf(text), at)
+  if (old === undefined) return withLines(text, at.slice(0, -1), isOnlySource ? [CLEAR, entry] : [entry])
+  const isSame =
+    old.attributes.value === String(value) && (!isPlain || old.attributes.allowInsecureConnections === 'true')
+  return isSame ? text : text.slice(0, old.start) + entry + text.slice(old.end)
+}
 
+function withPattern(text: string, { at, value }: FileSetting): string {
+  const source = entryAt(rootOf(text), at, 'packageSource')
+  if (patternsIn(source).includes(String(value))) return text
+  const line = `<package pattern="${escaped(value)}" />`
+  if (source !== undefined) return withChild(text, source, [line], '    ')
+  const lines = [`<packageSource key="${escaped(at.at(-1))}">`, `  ${line}`, '</packageSource>']
+  return withLines(text, at.slice(0, -1), lines)
+}
+
+/** Adds lines at the end of a section, and makes the sections that are missing. */
+function withLines(text: string, sections: readonly string[], lines: readonly string[]): string {
+  const root = rootOf(text)
   const depth =
     sections.findLastIndex((_, last) => elementAt(root, ...sections.slice(0, last + 1)) !== undefined) + 1
-  const lines = sections
+  const wrapped = sections
     .slice(depth)
-    .reduceRight(
-      (inner, name) => [`<${name}>`, ...inner.map((line) => `  ${line}`), `</${name}>`],
-      isSource ? [CLEAR, entry] : [entry],
-    )
-  return withChild(
-    text,
-    elementAt(root, ...sections.slice(0, depth)) as XmlElement,
-    lines,
-    '  '.repeat(depth),
-  )
+    .reduceRight((inner, name) => [`<${name}>`, ...inner.map((line) => `  ${line}`), `</${name}>`], lines)
+  const parent = elementAt(root, ...sections.slice(0, depth)) as XmlElement
+  return withChild(text, parent, wrapped, '  '.repeat(depth))
+}
+
+function escaped(value: FileSetting['value'] | undefined): string {
+  return String(value).replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('"', '&quot;')
 }
