@@ -143,6 +143,7 @@ def every_upstream_method(calls, upstreams, key, cluster_id):
         assert upstreams.FindOldAddress(upstream.FindOldAddressRequest(path="/repository/js/web")).address.format == "npm"
         assert upstreams.ListOldAddresses(upstream.ListOldAddressesRequest(), **call_of(key, cluster_id, "ListOldAddresses")).addresses
         assert not upstreams.ListUpstreamKeys(upstream.ListUpstreamKeysRequest(), **proof).npm_keys
+        assert not upstreams.GetUpstreamAdvisories(upstream.GetUpstreamAdvisoriesRequest(protocol="nuget"), **proof).document
         assert upstreams.TryUpstream(upstream.TryUpstreamRequest(name="main"), **proof).outcome != "works"
         assert not upstreams.GetUpstreamCache(upstream.GetUpstreamCacheRequest(), **proof).usage
         assert not upstreams.ListUpstreamPackages(upstream.ListUpstreamPackagesRequest(), **proof).packages

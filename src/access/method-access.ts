@@ -91,6 +91,7 @@ export const METHOD_ACCESS = {
   ListUpstreamPackages: 'read',
   GetUpstreamCache: 'account',
   GetUpstreamAttestations: 'read',
+  GetUpstreamAdvisories: 'read',
   GetUpstreamManifest: 'read',
   GetUpstreamBlob: 'read',
   ListUpstreamTags: 'read',

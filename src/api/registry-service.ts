@@ -137,6 +137,7 @@ export function registryService(
         order: request.order,
         format: request.format,
         folder: request.folder,
+        fileKey: request.fileKey,
       }
       const page = await listPackages(registry, namespace, demand, options)
       return { ...pageToMessage(page, historyId), packages: page.entries.map(packageSummaryToMessage) }

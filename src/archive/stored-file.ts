@@ -30,6 +30,8 @@ export interface InspectedFile<IndexMetadata = unknown> extends Pick<AddedFile, 
   readonly readme: Uint8Array | undefined
   /** What the index of its format says about the file. It is plain JSON data, which only that format reads. */
   readonly indexMetadata?: IndexMetadata
+  /** The keys by which tools ask for the file without naming its package. They need cluster version 6. */
+  readonly fileKeys?: readonly string[] | undefined
   /** Whether its license is that of another package. Whoever publishes it looks that up, and states it. */
   readonly inheritsLicense?: boolean
 }

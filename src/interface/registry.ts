@@ -148,6 +148,8 @@ export interface PackageListOptions extends ListOptions {
   readonly format?: FormatId | undefined
   /** Only what is in this folder of paths, which begins with its format. The first path below each subfolder stands for that subfolder. */
   readonly folder?: string | undefined
+  /** In place of packages: the first versions that have a file with this key, such as that of a PDB. */
+  readonly fileKey?: string | undefined
 }
 
 export interface StatsOptions extends ReadDemand {

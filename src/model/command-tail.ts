@@ -200,6 +200,14 @@ const TAIL_FIELDS: readonly TailField[] = [
     write: (out, text: string) => out.text(text),
     read: (input) => input.text(),
   },
+  {
+    tag: 20,
+    types: ['register'],
+    name: 'fileKeys' satisfies keyof RegisterCommand,
+    sinceClusterVersion: 6,
+    write: (out, all: readonly string[]) => out.list(all, (each) => out.text(each)),
+    read: (input) => input.list(() => input.text()),
+  },
 ]
 
 function fieldsOf(command: Command): readonly TailField[] {

@@ -68,6 +68,8 @@ export interface RegisterCommand extends CallersCommand {
   readonly npmManifest?: string | undefined
   /** The index metadata of `file`, as JSON. Since cluster version 6. */
   readonly fileMetadata?: string | undefined
+  /** The keys by which `file` is found without the name of its package. Since cluster version 6. */
+  readonly fileKeys?: readonly string[] | undefined
   /** Set by an import: a version that its source published later has a higher one. Since cluster version 5. */
   readonly importRank?: number | undefined
   /**

@@ -62,6 +62,7 @@ export interface NamedFile {
 export interface FileFields {
   readonly file: AddedFile
   readonly fileMetadata?: string | undefined
+  readonly fileKeys?: readonly string[] | undefined
 }
 
 /** Puts index metadata where it is stored. It is left out if it is too large, or if the cluster cannot store it yet. */

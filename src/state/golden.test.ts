@@ -40,7 +40,7 @@ import {
   WITNESS_COMMANDS,
 } from '../../test/state/newest-history.js'
 import { oldAddressCommands, oldPolicyCommands } from '../../test/state/old-address-commands.js'
-import { fileCommands, fileMetadataCommands } from '../../test/state/release-file.js'
+import { fileCommands, fileKeyCommands, fileMetadataCommands } from '../../test/state/release-file.js'
 import { retentionCommands } from '../../test/state/retention.js'
 import { scopeCommands } from '../../test/state/scope-commands.js'
 import { cacheCommands, groupCommands } from '../../test/state/upstream-cache.js'
@@ -292,6 +292,11 @@ describe('golden files of format 1', () => {
       'the index metadata of files',
       'file-metadata',
       { 'raise-version-to-6': raise(6), claim: AUDITED_COMMANDS.claim as Command, ...fileMetadataCommands() },
+    ],
+    [
+      'the keys of files',
+      'file-key',
+      { 'raise-version-to-6': raise(6), claim: AUDITED_COMMANDS.claim as Command, ...fileKeyCommands() },
     ],
     ['moves', 'move', { 'raise-version-to-4': raise(4), ...MOVE_COMMANDS }],
   ])(

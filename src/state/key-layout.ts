@@ -6,7 +6,13 @@ import type { Digest } from '../model/content-hash.js'
 import type { KeyId } from '../model/metadata.js'
 import { versionsOf } from '../model/name-prefix.js'
 import type { NodeId } from '../model/node-id.js'
-import { foldName, type Namespace, type PackageName, type PackageRef } from '../model/package-id.js'
+import {
+  foldName,
+  type Namespace,
+  type PackageId,
+  type PackageName,
+  type PackageRef,
+} from '../model/package-id.js'
 import { isPrefixScope, startOfPrefix } from '../model/prefix-scope.js'
 import {
   type CacheKey,
@@ -81,6 +87,8 @@ export const TABLE = {
   downloadHistory: 0x45,
   imagePulls: 0x46,
   fileMetadata: 0x47,
+  fileKey: 0x48,
+  versionFileKeys: 0x49,
 } as const
 
 export type Table = (typeof TABLE)[keyof typeof TABLE]
@@ -190,6 +198,16 @@ export const keys = {
   /** The index metadata of one file of a version. */
   fileMetadata: (ref: PackageRef, version: Version, identity: string) =>
     refKey(TABLE.fileMetadata, ref).text(versionsOf(ref).identity(version)).text(identity).finish(),
+  /** One entry for each version that has a file with this key. */
+  fileKey: (fileKey: string, id: PackageId) =>
+    builder
+      .of(TABLE.fileKey)
+      .text(fileKey)
+      .text(id.namespace ?? '')
+      .text(foldName(id.name))
+      .text(versionsOf(id).identity(id.version))
+      .finish(),
+  versionFileKeys: (ref: PackageRef, version: Version) => versionKey(TABLE.versionFileKeys, ref, version),
   /** The version that gained a file, by log index. */
   recentFile: (index: number) => builder.of(TABLE.recentFile).number(index).finish(),
   /** When a version was first published, if that was in another registry. */
@@ -404,6 +422,7 @@ export const ranges = {
   },
   packageDays: (): KeyRange => ranges.prefix(Uint8Array.of(TABLE.downloadDays, 2)),
   author: (folded: string): KeyRange => ranges.prefix(builder.of(TABLE.author).text(folded).finish()),
+  fileKey: (fileKey: string): KeyRange => ranges.prefix(builder.of(TABLE.fileKey).text(fileKey).finish()),
   accounts: (): KeyRange => ranges.prefix(Uint8Array.of(TABLE.access, ACCESS.account)),
   invitations: (): KeyRange => ranges.prefix(Uint8Array.of(TABLE.access, ACCESS.invitation)),
   accessChanges: (): KeyRange => ranges.prefix(Uint8Array.of(TABLE.access, ACCESS.change)),

@@ -364,6 +364,12 @@ export class StateView implements AsyncDisposable {
     return this.#named({ ...range, from, limit: options.limit })
   }
 
+  /** The versions that have a file with this key. */
+  async *versionsWithFileKey(fileKey: string): AsyncIterable<PackageId> {
+    for await (const [key, body] of this.#ranges.pairs(ranges.fileKey(fileKey)))
+      yield decodeBody(key, body, decodePackageId)
+  }
+
   /** Packages with a version that depends on this one, even if their latest version does not. */
   async listDependents(on: PackageRef, options: ListOptions): Promise<readonly Dependent[]> {
     const range = ranges.dependents(on)

@@ -24,6 +24,7 @@ export function visiblePairs(visibility: Visibility): PairFilter {
       case TABLE.npmManifest:
       case TABLE.files:
       case TABLE.fileMetadata:
+      case TABLE.versionFileKeys:
       case TABLE.origin:
       case TABLE.importRank:
       case TABLE.downloads:
@@ -38,6 +39,7 @@ export function visiblePairs(visibility: Visibility): PairFilter {
       case TABLE.imagePulls:
         return sees(key, 1)
       case TABLE.author:
+      case TABLE.fileKey:
         return sees(key, afterText(key, 1))
       case TABLE.dependent:
         return sees(key, afterText(key, afterText(key, 1)))

@@ -20,6 +20,8 @@ export interface UpstreamAdapter {
   sourceOf?(document: Uint8Array, file: string, requests: DocumentRequests): Promise<Source | undefined>
   /** Joins the documents of several registries. Absent if no two can have the same name. */
   readonly merge?: ContentReader<(parts: readonly MergedPart[]) => Uint8Array>
+  /** Set if registries publish advisories. `list` returns them for the name `listedAs`, with an entry for each package that has some. */
+  readonly advisories?: { readonly listedAs: string; readonly merge: NonNullable<UpstreamAdapter['merge']> }
   /** Reads the index metadata of a cached file. */
   entryOf(file: FileWithManifest): CachedEntry
   /** Returns what only a downloaded file says. Absent if entries have the license. A file that cannot be read is cached all the same. */

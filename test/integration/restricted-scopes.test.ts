@@ -151,6 +151,7 @@ const CASES: Record<Exclude<ApiMethod, AdminMethod>, Case> = {
   ListIssuers: ANY,
   ListNpmKeys: ANY,
   ListUpstreamKeys: ANY,
+  GetUpstreamAdvisories: ANY,
   Backup: ANY,
   ListLeaves: ANY,
   Get: [...BY_ID, { id: SECRET.id, includeReadme: true }, { id: web }],

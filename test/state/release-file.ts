@@ -50,6 +50,24 @@ export function fileCommands(signedAtMs = NOON_MS, rulesIndex?: number): Readonl
   }
 }
 
+/** Files with keys, from cluster version 6. Golden files hold their bytes. */
+export function fileKeyCommands(
+  signedAtMs = NOON_MS,
+  rulesIndex?: number,
+): Readonly<Record<string, Command>> {
+  const add = (version: string, fileKeys: readonly string[]): Command => {
+    const rules = rulesIndex === undefined ? {} : { rulesIndex }
+    const { file, ...command } = addFile(`nuget:keyed@${version}`, `Keyed.${version}.snupkg`, rules)
+    return { ...command, file: file && { ...file, identity: 'snupkg', pypi: undefined }, fileKeys }
+  }
+  const target = parsePackageId('nuget:keyed@2.0.0')
+  return {
+    'keyed-file': add('1.0.0', ['pdb:a.pdb/1']),
+    'file-with-the-same-key': add('2.0.0', ['pdb:a.pdb/1', 'pdb:b.pdb/2']),
+    takedown: access({ action: 'takedown', target, reason: 'leak' }, 'anna', { request: 962, signedAtMs }),
+  }
+}
+
 /** Files with index metadata, from cluster version 6. Golden files hold their bytes. */
 export function fileMetadataCommands(
   signedAtMs = NOON_MS,

@@ -19,6 +19,7 @@ import { describeImage } from '../../registry/upstream/described-image.js'
 import type { FoundUpstreamPackage } from '../../registry/upstream/found-package.js'
 import type { ImageQuestion } from '../../registry/upstream/image-place.js'
 import { tryUpstream } from '../../registry/upstream/try-upstream.js'
+import { upstreamAdvisories } from '../../registry/upstream/upstream-advisories.js'
 import { readAttestations } from '../../registry/upstream/upstream-attestations.js'
 import { isPending } from '../../registry/upstream/upstream-fetches.js'
 import { sharedNames, unhiddenNames } from '../../registry/upstream/upstream-names.js'
@@ -138,6 +139,10 @@ export function upstreamService(
     GetUpstreamAttestations: unary(api, 'GetUpstreamAttestations', async ({ name, version }) => ({
       document: await readAttestations(registry, packages, name, version),
     })),
+    GetUpstreamAdvisories: unary(api, 'GetUpstreamAdvisories', async (request) => {
+      const document = await upstreamAdvisories(registry, protocolOf(request.protocol))
+      return document === undefined ? {} : { document: toBuffer(document) }
+    }),
     ListUpstreamKeys: unary(api, 'ListUpstreamKeys', async () => ({ npmKeys: [...(await keys.npmKeys())] })),
   }
 }

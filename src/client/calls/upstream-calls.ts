@@ -405,6 +405,12 @@ export class UpstreamCalls {
     return document
   }
 
+  /** Returns the advisories that upstreams publish, in the layout of their format and compressed with gzip. Undefined if there are none. */
+  async advisories(protocol: PackageManager): Promise<Uint8Array | undefined> {
+    const { document } = await this.#patient('upstreams', 'getUpstreamAdvisories', { protocol })
+    return document.length === 0 ? undefined : document
+  }
+
   readonly #patient = patientCalls(() => this.cluster())
 }
 

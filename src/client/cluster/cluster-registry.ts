@@ -241,13 +241,14 @@ export class ClusterRegistry implements Registry {
 
   async listPackages(
     namespace?: Namespace,
-    { order, format, folder = '', ...options }: PackageListOptions = {},
+    { order, format, folder = '', fileKey = '', ...options }: PackageListOptions = {},
   ) {
     const request = {
       namespace: namespace ?? '',
       order: order ?? '',
       format: format ?? '',
       folder,
+      fileKey,
       ...listToMessage(options),
     }
     const answer = await this.caller.read('registry', 'listPackages', request)

@@ -164,13 +164,17 @@ export class InProcessRegistry implements Registry {
     return this.#reflecting(await listOwners(this.context, toOwnerScope(scope, 'scope'), options))
   }
 
-  async listPackages(namespace?: Namespace, { order, format, folder, ...options }: PackageListOptions = {}) {
+  async listPackages(
+    namespace?: Namespace,
+    { order, format, folder, fileKey, ...options }: PackageListOptions = {},
+  ) {
     return this.#page(
       await listPackages(this.context, namespace && toNamespaceOrPrefix(namespace), {
         ...listDemand(options),
         order,
         format,
         folder,
+        fileKey,
       }),
     )
   }

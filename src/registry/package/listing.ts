@@ -30,6 +30,7 @@ type PackagesDemand = ListDemand & {
   readonly order?: string | undefined
   readonly format?: string | undefined
   readonly folder?: string | undefined
+  readonly fileKey?: string | undefined
 }
 
 /**
@@ -43,6 +44,7 @@ export function listPackages(
   demand: PackagesDemand,
   options: CallOptions = {},
 ): Promise<Page<PackageSummary>> {
+  if (demand.fileKey) return listByFileKey(context, demand.fileKey, demand, options)
   if (demand.folder) return listFolder(context, demand.folder, demand, options)
   if (demand.order || demand.format) return listInOrder(context, namespace, demand, options)
   const query = { method: 'ListPackages', arguments: namespace === undefined ? [] : [namespace] }
@@ -54,6 +56,30 @@ export function listPackages(
     })
     return found.map(shown)
   })
+}
+
+/** Lists the first versions that have a file with a key. There is no second page. */
+async function listByFileKey(
+  context: RegistryContext,
+  fileKey: string,
+  demand: ListDemand,
+  options: CallOptions,
+): Promise<Page<PackageSummary>> {
+  const query = { method: 'ListPackages', arguments: ['', '', '', '', fileKey] }
+  const { size } = requestedPage(context, query, demand.page, packagePlace)
+  await using view = await openView(context, demand, options)
+  const entries: PackageSummary[] = []
+  const budget = new PageBudget()
+  for await (const id of view.versionsWithFileKey(fileKey)) {
+    const record = view.package(id)
+    // A version that only a stolen key signed is not in the record.
+    const listing = record?.versions.find(({ version }) => versionsOf(id).compare(version, id.version) === 0)
+    if (record === undefined || listing === undefined) continue
+    const summary = summarizePackage(view, record, listing)
+    if (entries.length === size || !budget.takes(textsOf(summary))) break
+    entries.push(summary)
+  }
+  return { index: view.appliedIndex, entries, nextPageToken: '' }
 }
 
 /** Follows the slash in ASCII, so a folder's name with it comes after everything in that folder. */

@@ -93,7 +93,7 @@ export async function proposeVersion(
   inspected: InspectedPackage | undefined,
   blobs: readonly ReplicatedBlob[],
   options: CallOptions,
-  { file, fileMetadata }: Partial<FileFields> = {},
+  { file, fileMetadata, fileKeys }: Partial<FileFields> = {},
 ): Promise<Registered> {
   const request = {
     type: 'register',
@@ -106,6 +106,7 @@ export async function proposeVersion(
     tagging: version.tagging,
     file,
     fileMetadata,
+    fileKeys,
     importRank: storedImportRank(context, version),
     facts: inspected && storedIndexMetadata(context, inspected),
     npmManifest: inspected && storedNpmManifest(context, inspected),

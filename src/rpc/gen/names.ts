@@ -133,6 +133,8 @@ import type { GetTileRequest as ggen_marketplace_v1_GetTileRequest, GetTileReque
 import type { GetTileResponse as ggen_marketplace_v1_GetTileResponse, GetTileResponse__Output as ggen_marketplace_v1_GetTileResponse__Output } from './ggen/marketplace/v1/GetTileResponse.js'
 import type { GetTrustChainRequest as ggen_marketplace_v1_GetTrustChainRequest, GetTrustChainRequest__Output as ggen_marketplace_v1_GetTrustChainRequest__Output } from './ggen/marketplace/v1/GetTrustChainRequest.js'
 import type { GetTrustChainResponse as ggen_marketplace_v1_GetTrustChainResponse, GetTrustChainResponse__Output as ggen_marketplace_v1_GetTrustChainResponse__Output } from './ggen/marketplace/v1/GetTrustChainResponse.js'
+import type { GetUpstreamAdvisoriesRequest as ggen_marketplace_v1_GetUpstreamAdvisoriesRequest, GetUpstreamAdvisoriesRequest__Output as ggen_marketplace_v1_GetUpstreamAdvisoriesRequest__Output } from './ggen/marketplace/v1/GetUpstreamAdvisoriesRequest.js'
+import type { GetUpstreamAdvisoriesResponse as ggen_marketplace_v1_GetUpstreamAdvisoriesResponse, GetUpstreamAdvisoriesResponse__Output as ggen_marketplace_v1_GetUpstreamAdvisoriesResponse__Output } from './ggen/marketplace/v1/GetUpstreamAdvisoriesResponse.js'
 import type { GetUpstreamAttestationsRequest as ggen_marketplace_v1_GetUpstreamAttestationsRequest, GetUpstreamAttestationsRequest__Output as ggen_marketplace_v1_GetUpstreamAttestationsRequest__Output } from './ggen/marketplace/v1/GetUpstreamAttestationsRequest.js'
 import type { GetUpstreamAttestationsResponse as ggen_marketplace_v1_GetUpstreamAttestationsResponse, GetUpstreamAttestationsResponse__Output as ggen_marketplace_v1_GetUpstreamAttestationsResponse__Output } from './ggen/marketplace/v1/GetUpstreamAttestationsResponse.js'
 import type { GetUpstreamBlobRequest as ggen_marketplace_v1_GetUpstreamBlobRequest, GetUpstreamBlobRequest__Output as ggen_marketplace_v1_GetUpstreamBlobRequest__Output } from './ggen/marketplace/v1/GetUpstreamBlobRequest.js'
@@ -639,6 +641,8 @@ export interface Messages {
   'ggen.marketplace.v1.GetTileResponse': { input: ggen_marketplace_v1_GetTileResponse; output: ggen_marketplace_v1_GetTileResponse__Output }
   'ggen.marketplace.v1.GetTrustChainRequest': { input: ggen_marketplace_v1_GetTrustChainRequest; output: ggen_marketplace_v1_GetTrustChainRequest__Output }
   'ggen.marketplace.v1.GetTrustChainResponse': { input: ggen_marketplace_v1_GetTrustChainResponse; output: ggen_marketplace_v1_GetTrustChainResponse__Output }
+  'ggen.marketplace.v1.GetUpstreamAdvisoriesRequest': { input: ggen_marketplace_v1_GetUpstreamAdvisoriesRequest; output: ggen_marketplace_v1_GetUpstreamAdvisoriesRequest__Output }
+  'ggen.marketplace.v1.GetUpstreamAdvisoriesResponse': { input: ggen_marketplace_v1_GetUpstreamAdvisoriesResponse; output: ggen_marketplace_v1_GetUpstreamAdvisoriesResponse__Output }
   'ggen.marketplace.v1.GetUpstreamAttestationsRequest': { input: ggen_marketplace_v1_GetUpstreamAttestationsRequest; output: ggen_marketplace_v1_GetUpstreamAttestationsRequest__Output }
   'ggen.marketplace.v1.GetUpstreamAttestationsResponse': { input: ggen_marketplace_v1_GetUpstreamAttestationsResponse; output: ggen_marketplace_v1_GetUpstreamAttestationsResponse__Output }
   'ggen.marketplace.v1.GetUpstreamBlobRequest': { input: ggen_marketplace_v1_GetUpstreamBlobRequest; output: ggen_marketplace_v1_GetUpstreamBlobRequest__Output }

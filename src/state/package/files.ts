@@ -17,6 +17,7 @@ import { type RefusedResult, refused } from '../command-result.js'
 import { keys } from '../key-layout.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
 import { recordAddedFile } from '../transparency/record-event.js'
+import { indexFileKeys } from './file-keys.js'
 import { readShownVersion, readVersion } from './versions.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.
@@ -66,7 +67,7 @@ export function storeFile(
   context: ApplyContext,
   id: PackageId,
   before: readonly ReleaseFile[],
-  { file, fileMetadata, verifiedKeys }: Pick<RegisterCommand, 'verifiedKeys'> & FileFields,
+  { file, fileMetadata, fileKeys, verifiedKeys }: Pick<RegisterCommand, 'verifiedKeys'> & FileFields,
 ): void {
   const { writer, index, counters } = context
   const out = bodyEncoder()
@@ -74,6 +75,7 @@ export function storeFile(
   out.list(files, (each) => encodeAddedFile(out, each).uint(each.addedIndex).uint(each.addedAtMs))
   writer.put(keys.files(id, id.version), out.view())
   writeFileMetadata(writer, id, file.identity, fileMetadata)
+  if (fileKeys !== undefined) indexFileKeys(writer, id, fileKeys)
   const recent = bodyEncoder()
   encodePackageId(recent, id)
   writer.put(keys.recentFile(index), recent.view())

@@ -5,6 +5,7 @@ import type { PackageId } from '../../model/package-id.js'
 import { type RefusedResult, refused } from '../command-result.js'
 import { keys } from '../key-layout.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
+import { removeFileKeys } from './file-keys.js'
 import { readFiles, writeFileMetadata } from './files.js'
 
 /** The first cluster version whose publishes bring along their index metadata, and signatures for npm. */
@@ -39,6 +40,7 @@ export function removeIndexMetadata(writer: StateWriter, id: PackageId): void {
   for (const key of [keys.facts(id, id.version), keys.npmManifest(id, id.version)])
     if (writer.get(key) !== undefined) writer.delete(key)
   for (const { identity } of readFiles(writer, id)) writeFileMetadata(writer, id, identity, undefined)
+  removeFileKeys(writer, id)
 }
 
 /** Nodes check the same before they propose. This protects readers of the state from a node that does not. */

@@ -10,6 +10,7 @@ export interface ListPackagesRequest {
   'order'?: (string);
   'format'?: (string);
   'folder'?: (string);
+  'fileKey'?: (string);
   'historyId'?: (string);
   'minIndex'?: (number | string | Long);
   'consistency'?: (_ggen_marketplace_v1_Consistency);
@@ -22,6 +23,7 @@ export interface ListPackagesRequest__Output {
   'order': (string);
   'format': (string);
   'folder': (string);
+  'fileKey': (string);
   'historyId': (string);
   'minIndex': (number);
   'consistency': (_ggen_marketplace_v1_Consistency__Output);

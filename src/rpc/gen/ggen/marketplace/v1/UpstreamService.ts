@@ -12,6 +12,8 @@ import type { FindOldAddressRequest as _ggen_marketplace_v1_FindOldAddressReques
 import type { FindOldAddressResponse as _ggen_marketplace_v1_FindOldAddressResponse, FindOldAddressResponse__Output as _ggen_marketplace_v1_FindOldAddressResponse__Output } from '../../../ggen/marketplace/v1/FindOldAddressResponse.js';
 import type { FindUpstreamPackageRequest as _ggen_marketplace_v1_FindUpstreamPackageRequest, FindUpstreamPackageRequest__Output as _ggen_marketplace_v1_FindUpstreamPackageRequest__Output } from '../../../ggen/marketplace/v1/FindUpstreamPackageRequest.js';
 import type { FindUpstreamPackageResponse as _ggen_marketplace_v1_FindUpstreamPackageResponse, FindUpstreamPackageResponse__Output as _ggen_marketplace_v1_FindUpstreamPackageResponse__Output } from '../../../ggen/marketplace/v1/FindUpstreamPackageResponse.js';
+import type { GetUpstreamAdvisoriesRequest as _ggen_marketplace_v1_GetUpstreamAdvisoriesRequest, GetUpstreamAdvisoriesRequest__Output as _ggen_marketplace_v1_GetUpstreamAdvisoriesRequest__Output } from '../../../ggen/marketplace/v1/GetUpstreamAdvisoriesRequest.js';
+import type { GetUpstreamAdvisoriesResponse as _ggen_marketplace_v1_GetUpstreamAdvisoriesResponse, GetUpstreamAdvisoriesResponse__Output as _ggen_marketplace_v1_GetUpstreamAdvisoriesResponse__Output } from '../../../ggen/marketplace/v1/GetUpstreamAdvisoriesResponse.js';
 import type { GetUpstreamAttestationsRequest as _ggen_marketplace_v1_GetUpstreamAttestationsRequest, GetUpstreamAttestationsRequest__Output as _ggen_marketplace_v1_GetUpstreamAttestationsRequest__Output } from '../../../ggen/marketplace/v1/GetUpstreamAttestationsRequest.js';
 import type { GetUpstreamAttestationsResponse as _ggen_marketplace_v1_GetUpstreamAttestationsResponse, GetUpstreamAttestationsResponse__Output as _ggen_marketplace_v1_GetUpstreamAttestationsResponse__Output } from '../../../ggen/marketplace/v1/GetUpstreamAttestationsResponse.js';
 import type { GetUpstreamBlobRequest as _ggen_marketplace_v1_GetUpstreamBlobRequest, GetUpstreamBlobRequest__Output as _ggen_marketplace_v1_GetUpstreamBlobRequest__Output } from '../../../ggen/marketplace/v1/GetUpstreamBlobRequest.js';
@@ -76,6 +78,15 @@ export interface UpstreamServiceClient extends grpc.Client {
   findUpstreamPackage(argument: _ggen_marketplace_v1_FindUpstreamPackageRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_FindUpstreamPackageResponse__Output>): grpc.ClientUnaryCall;
   findUpstreamPackage(argument: _ggen_marketplace_v1_FindUpstreamPackageRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_FindUpstreamPackageResponse__Output>): grpc.ClientUnaryCall;
   findUpstreamPackage(argument: _ggen_marketplace_v1_FindUpstreamPackageRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_FindUpstreamPackageResponse__Output>): grpc.ClientUnaryCall;
+  
+  GetUpstreamAdvisories(argument: _ggen_marketplace_v1_GetUpstreamAdvisoriesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamAdvisoriesResponse__Output>): grpc.ClientUnaryCall;
+  GetUpstreamAdvisories(argument: _ggen_marketplace_v1_GetUpstreamAdvisoriesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamAdvisoriesResponse__Output>): grpc.ClientUnaryCall;
+  GetUpstreamAdvisories(argument: _ggen_marketplace_v1_GetUpstreamAdvisoriesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamAdvisoriesResponse__Output>): grpc.ClientUnaryCall;
+  GetUpstreamAdvisories(argument: _ggen_marketplace_v1_GetUpstreamAdvisoriesRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamAdvisoriesResponse__Output>): grpc.ClientUnaryCall;
+  getUpstreamAdvisories(argument: _ggen_marketplace_v1_GetUpstreamAdvisoriesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamAdvisoriesResponse__Output>): grpc.ClientUnaryCall;
+  getUpstreamAdvisories(argument: _ggen_marketplace_v1_GetUpstreamAdvisoriesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamAdvisoriesResponse__Output>): grpc.ClientUnaryCall;
+  getUpstreamAdvisories(argument: _ggen_marketplace_v1_GetUpstreamAdvisoriesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamAdvisoriesResponse__Output>): grpc.ClientUnaryCall;
+  getUpstreamAdvisories(argument: _ggen_marketplace_v1_GetUpstreamAdvisoriesRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamAdvisoriesResponse__Output>): grpc.ClientUnaryCall;
   
   GetUpstreamAttestations(argument: _ggen_marketplace_v1_GetUpstreamAttestationsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamAttestationsResponse__Output>): grpc.ClientUnaryCall;
   GetUpstreamAttestations(argument: _ggen_marketplace_v1_GetUpstreamAttestationsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamAttestationsResponse__Output>): grpc.ClientUnaryCall;
@@ -189,6 +200,8 @@ export interface UpstreamServiceHandlers extends grpc.UntypedServiceImplementati
   
   FindUpstreamPackage: grpc.handleUnaryCall<_ggen_marketplace_v1_FindUpstreamPackageRequest__Output, _ggen_marketplace_v1_FindUpstreamPackageResponse>;
   
+  GetUpstreamAdvisories: grpc.handleUnaryCall<_ggen_marketplace_v1_GetUpstreamAdvisoriesRequest__Output, _ggen_marketplace_v1_GetUpstreamAdvisoriesResponse>;
+  
   GetUpstreamAttestations: grpc.handleUnaryCall<_ggen_marketplace_v1_GetUpstreamAttestationsRequest__Output, _ggen_marketplace_v1_GetUpstreamAttestationsResponse>;
   
   GetUpstreamBlob: grpc.handleUnaryCall<_ggen_marketplace_v1_GetUpstreamBlobRequest__Output, _ggen_marketplace_v1_GetUpstreamBlobResponse>;
@@ -219,6 +232,7 @@ export interface UpstreamServiceDefinition extends grpc.ServiceDefinition {
   FetchUpstreamVersion: MethodDefinition<_ggen_marketplace_v1_FetchUpstreamVersionRequest, _ggen_marketplace_v1_FetchUpstreamVersionResponse, _ggen_marketplace_v1_FetchUpstreamVersionRequest__Output, _ggen_marketplace_v1_FetchUpstreamVersionResponse__Output>
   FindOldAddress: MethodDefinition<_ggen_marketplace_v1_FindOldAddressRequest, _ggen_marketplace_v1_FindOldAddressResponse, _ggen_marketplace_v1_FindOldAddressRequest__Output, _ggen_marketplace_v1_FindOldAddressResponse__Output>
   FindUpstreamPackage: MethodDefinition<_ggen_marketplace_v1_FindUpstreamPackageRequest, _ggen_marketplace_v1_FindUpstreamPackageResponse, _ggen_marketplace_v1_FindUpstreamPackageRequest__Output, _ggen_marketplace_v1_FindUpstreamPackageResponse__Output>
+  GetUpstreamAdvisories: MethodDefinition<_ggen_marketplace_v1_GetUpstreamAdvisoriesRequest, _ggen_marketplace_v1_GetUpstreamAdvisoriesResponse, _ggen_marketplace_v1_GetUpstreamAdvisoriesRequest__Output, _ggen_marketplace_v1_GetUpstreamAdvisoriesResponse__Output>
   GetUpstreamAttestations: MethodDefinition<_ggen_marketplace_v1_GetUpstreamAttestationsRequest, _ggen_marketplace_v1_GetUpstreamAttestationsResponse, _ggen_marketplace_v1_GetUpstreamAttestationsRequest__Output, _ggen_marketplace_v1_GetUpstreamAttestationsResponse__Output>
   GetUpstreamBlob: MethodDefinition<_ggen_marketplace_v1_GetUpstreamBlobRequest, _ggen_marketplace_v1_GetUpstreamBlobResponse, _ggen_marketplace_v1_GetUpstreamBlobRequest__Output, _ggen_marketplace_v1_GetUpstreamBlobResponse__Output>
   GetUpstreamCache: MethodDefinition<_ggen_marketplace_v1_GetUpstreamCacheRequest, _ggen_marketplace_v1_GetUpstreamCacheResponse, _ggen_marketplace_v1_GetUpstreamCacheRequest__Output, _ggen_marketplace_v1_GetUpstreamCacheResponse__Output>

@@ -1,0 +1,10 @@
+// Generated from proto/ggen/marketplace/v1/upstream_service.proto by `npm run proto`; do not edit.
+
+
+export interface GetUpstreamAdvisoriesRequest {
+  'protocol'?: (string);
+}
+
+export interface GetUpstreamAdvisoriesRequest__Output {
+  'protocol': (string);
+}
