@@ -180,7 +180,7 @@ nexus: build .build/.stamp ## random Maven upstreams offer the same here as in a
 go: build .build/.stamp ## Go behind TLS: the hashes of 200 real modules, the checksum database, killed leaders; [QUICK=1]: ten modules; [CHECKOUTS=folder]; needs Go and git
 	@node test/go/main.mjs $(if $(QUICK),--quick) $(if $(CHECKOUTS),--checkouts $(CHECKOUTS))
 
-nuget: build .build/.stamp ## dotnet behind TLS: push, restore, search, audit, a cache of Gitea, killed leaders; [QUICK=1]: one kill; needs dotnet and gitea
+nuget: build .build/.stamp ## dotnet behind TLS: push, restore, search, audit, a cache of Gitea, killed leaders; [QUICK=1]: one kill; needs dotnet, pwsh and gitea
 	@node test/nuget/main.mjs $(if $(QUICK),--quick)
 
 leave: build .build/.stamp ## moves from mocks of Nexus and Artifactory with real clients, and from a real Gitea with kills; [PARTS=many]: measure 100,000 files; needs Go, a JDK, dotnet and gitea

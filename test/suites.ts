@@ -56,6 +56,8 @@ export const SUITES = {
       'maven',
       'go',
       'nuget',
+      'nuget-lists',
+      'nuget-symbols',
       'inventory',
       'import-manager',
       'import-merges',

@@ -8,6 +8,7 @@ import { readPom } from '../formats/maven/archive/pom.js'
 import { MAVEN_LAYOUT } from '../formats/maven/model/maven-layout.js'
 import { NPM_LAYOUT } from '../formats/npm/model/npm-layout.js'
 import { inspectNupkg, nuspecIn, readNupkg } from '../formats/nuget/archive/nupkg.js'
+import { outlineOf, pdbIn } from '../formats/nuget/archive/symbols.js'
 import { NUGET_LAYOUT } from '../formats/nuget/model/nuget-layout.js'
 import { inspectDistribution } from '../formats/pypi/archive/distribution.js'
 import { PYPI_LAYOUT } from '../formats/pypi/archive/pypi-layout.js'
@@ -66,6 +67,8 @@ export const FILE_READERS = defineReaders({
   importPathsIn,
   readNupkg,
   nuspecIn,
+  outlineOf,
+  pdbIn,
 })
 
 /** A format that is missing here has no old addresses, and is not imported from a repository manager. */

@@ -146,7 +146,8 @@ export class Gateway implements AsyncDisposable {
       trustProxy: trustedProxies ?? false,
       schemaController: { compilersFactory: { buildValidator: noSchemas, buildSerializer: noSchemas } },
       genReqId: requestIds(),
-      rewriteUrl: (raw: IncomingMessage) => routeUrl(oldAddresses.rewrite(raw, originForm(raw.url ?? '/'))),
+      rewriteUrl: (raw: IncomingMessage) =>
+        routeUrl(oldAddresses.rewrite(raw, originForm(raw.url ?? '/')), raw.method),
       // Such a request passes no hook, so nothing else would stop its body.
       frameworkErrors: (error, request, reply) => {
         if (request.raw.httpVersionMajor === 1) reply.header('connection', 'close')
@@ -288,9 +289,9 @@ function requestIds(): () => string {
 }
 
 /** Writes an address as the routes have it. */
-function routeUrl(given: string): string {
+function routeUrl(given: string, method = 'GET'): string {
   let url = npmUrl(given)
-  for (const id of FILE_FORMAT_IDS) url = FORMAT_ROUTES[id].rewriteUrl?.(url) ?? url
+  for (const id of FILE_FORMAT_IDS) url = FORMAT_ROUTES[id].rewriteUrl?.(url, method) ?? url
   return ociUrl(url)
 }
 

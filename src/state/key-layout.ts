@@ -6,13 +6,7 @@ import type { Digest } from '../model/content-hash.js'
 import type { KeyId } from '../model/metadata.js'
 import { versionsOf } from '../model/name-prefix.js'
 import type { NodeId } from '../model/node-id.js'
-import {
-  foldName,
-  type Namespace,
-  type PackageId,
-  type PackageName,
-  type PackageRef,
-} from '../model/package-id.js'
+import { foldName, type Namespace, type PackageName, type PackageRef } from '../model/package-id.js'
 import { isPrefixScope, startOfPrefix } from '../model/prefix-scope.js'
 import {
   type CacheKey,
@@ -159,7 +153,7 @@ export function refKey(table: Table, ref: PackageRef): KeyBuilder {
     .text(foldName(ref.name))
 }
 
-function versionKey(table: Table, ref: PackageRef, version: Version): Uint8Array {
+export function versionKey(table: Table, ref: PackageRef, version: Version): Uint8Array {
   return refKey(table, ref).text(versionsOf(ref).identity(version)).finish()
 }
 
@@ -198,16 +192,6 @@ export const keys = {
   /** The index metadata of one file of a version. */
   fileMetadata: (ref: PackageRef, version: Version, identity: string) =>
     refKey(TABLE.fileMetadata, ref).text(versionsOf(ref).identity(version)).text(identity).finish(),
-  /** One entry for each version that has a file with this key. */
-  fileKey: (fileKey: string, id: PackageId) =>
-    builder
-      .of(TABLE.fileKey)
-      .text(fileKey)
-      .text(id.namespace ?? '')
-      .text(foldName(id.name))
-      .text(versionsOf(id).identity(id.version))
-      .finish(),
-  versionFileKeys: (ref: PackageRef, version: Version) => versionKey(TABLE.versionFileKeys, ref, version),
   /** The version that gained a file, by log index. */
   recentFile: (index: number) => builder.of(TABLE.recentFile).number(index).finish(),
   /** When a version was first published, if that was in another registry. */
@@ -422,7 +406,6 @@ export const ranges = {
   },
   packageDays: (): KeyRange => ranges.prefix(Uint8Array.of(TABLE.downloadDays, 2)),
   author: (folded: string): KeyRange => ranges.prefix(builder.of(TABLE.author).text(folded).finish()),
-  fileKey: (fileKey: string): KeyRange => ranges.prefix(builder.of(TABLE.fileKey).text(fileKey).finish()),
   accounts: (): KeyRange => ranges.prefix(Uint8Array.of(TABLE.access, ACCESS.account)),
   invitations: (): KeyRange => ranges.prefix(Uint8Array.of(TABLE.access, ACCESS.invitation)),
   accessChanges: (): KeyRange => ranges.prefix(Uint8Array.of(TABLE.access, ACCESS.change)),

@@ -5,7 +5,6 @@ import { extended } from '../model/extended.js'
 import { formatOf } from '../model/format.js'
 import type { IndexMetadata } from '../model/index-metadata.js'
 import type { Dependency, KeyId, PackageVersion } from '../model/metadata.js'
-import { decodePackageId } from '../model/metadata-codec.js'
 import type { NpmSignature } from '../model/npm-signature.js'
 import type { PackageName } from '../model/package-id.js'
 import { foldedKey, type PackageId, type PackageRef } from '../model/package-id.js'
@@ -27,7 +26,8 @@ import { type AppliedMark, type Counters, readApplied, readConfiguration, readCo
 import { foldAuthor } from './package/authors.js'
 import { countDependents, type Dependent, type DependentCount } from './package/dependents.js'
 import { DistrustedVersions } from './package/distrusted-versions.js'
-import { readContents, readFiles } from './package/files.js'
+import { versionsWithFileKey } from './package/file-keys.js'
+import { readContents, readFileMetadata, readFiles } from './package/files.js'
 import { readIndexMetadata, readNpmManifest } from './package/index-metadata.js'
 import { readNpmKeys, readNpmSignature } from './package/npm-signatures.js'
 import { type DatedVersion, withOrigin } from './package/origins.js'
@@ -40,6 +40,7 @@ import {
   readPackage,
   type VersionListing,
 } from './package/packages.js'
+import { listRecent } from './package/recent.js'
 import { checkReplacing } from './package/replace-path.js'
 import { readKey, type SigningKey } from './package/signing-keys.js'
 import { Superseded } from './package/superseded.js'
@@ -60,8 +61,6 @@ import { visiblePairs } from './visible-keys.js'
 
 export type { BlobUsage, ReferencedBlob } from './blob/blob-references.js'
 export type { PackageDocument } from './package/package-document.js'
-
-import { readFileMetadata } from './package/files.js'
 
 /** A page of a listing. */
 export interface ListOptions {
@@ -365,9 +364,8 @@ export class StateView implements AsyncDisposable {
   }
 
   /** The versions that have a file with this key. */
-  async *versionsWithFileKey(fileKey: string): AsyncIterable<PackageId> {
-    for await (const [key, body] of this.#ranges.pairs(ranges.fileKey(fileKey)))
-      yield decodeBody(key, body, decodePackageId)
+  versionsWithFileKey(fileKey: string): AsyncIterable<PackageId> {
+    return versionsWithFileKey(this.#ranges, fileKey)
   }
 
   /** Packages with a version that depends on this one, even if their latest version does not. */
@@ -394,13 +392,7 @@ export class StateView implements AsyncDisposable {
     limit: number,
     kind: 'recent' | 'recentFile' = 'recent',
   ): Promise<{ readonly id: PackageId; readonly publishedIndex: number }[]> {
-    const table = ranges.table(TABLE[kind])
-    const to = before === undefined ? table.to : keys[kind](before)
-    return this.#ranges.list({ from: table.from, to, reverse: true, limit }, (key, body) => {
-      const view = new DataView(key.buffer, key.byteOffset, key.length)
-      const publishedIndex = view.getUint32(1) * 0x1_0000_0000 + view.getUint32(5)
-      return { id: decodeBody(key, body, decodePackageId), publishedIndex }
-    })
+    return listRecent(this.#ranges, kind, before, limit)
   }
 
   /** Every package that has a latest version, in listing order and in batches. The search index is built from it. */

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { afterAll, expect, test, vi } from 'vitest'
+import { snupkgOf, WINDOWS_SIGNATURE, windowsPdb } from '../../test/integration/pdb-fixture.js'
 import { sdistOf, tarGzOf, wheelOf } from '../../test/integration/wheel-fixture.js'
 import { moduleZipOf, nupkgOf } from '../../test/integration/zip-fixtures.js'
 import { newPool } from '../../test/workers/new-pool.js'
@@ -61,6 +62,11 @@ const INPUTS: { [Name in keyof typeof READERS]: Parameters<(typeof READERS)[Name
   importPathsIn: [fileInMemory(moduleZipOf('example.com/web', 'v1.0.0', NOISE))],
   readNupkg: [nupkg],
   nuspecIn: [nupkg],
+  outlineOf: [nupkg],
+  pdbIn: [
+    fileInMemory(snupkgOf('Web', '1.0', { 'web.pdb': windowsPdb() })),
+    `pdb:web.pdb/${WINDOWS_SIGNATURE}`,
+  ],
   describeArchive: [tarball, sha256, 'npm'],
   inspectPackage: [tarball, metadata, sha256, '{"gitHead":"abc"}'],
   readManifests: [tarball, sha256],

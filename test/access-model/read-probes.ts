@@ -1,9 +1,11 @@
 // The requests that show a package to a caller who may read it.
 import { indexPathOf } from '../../src/formats/cargo/model/cargo-format.js'
 import { imageOf } from '../integration/image-fixture.js'
+import { portablePdbOf, snupkgOf, symbolPathOf } from '../integration/pdb-fixture.js'
 import { pathOf } from '../integration/pom-fixture.js'
 import { sbomOf } from '../integration/sbom-fixture.js'
 import { eventually } from '../integration/test-cluster.js'
+import { pushOf } from '../integration/zip-fixtures.js'
 import { FORMAT_IDS, type FormatId, type Sample } from './formats.js'
 import type { Probe } from './probe.js'
 import { type Details, searchTermOf } from './requests.js'
@@ -89,6 +91,20 @@ function affectedImage(route: string): Probe {
   }
 }
 
+/** Reads a PDB that only this version has. */
+function symbols(feed: string): Probe {
+  return {
+    kind: 'read',
+    formats: ['nuget'],
+    route: `GET ${feed}/symbols/*`,
+    async run({ ask, asAdmin, sample: { native, version } }) {
+      const pdb = portablePdbOf(`${native} ${version}`)
+      await asAdmin(`PUT ${feed}/package`, pushOf(snupkgOf(native, version, { 'lib.pdb': pdb })) as Details)
+      return ask({ params: { '*': symbolPathOf('lib.pdb', pdb) }, query: { package: native } })
+    },
+  }
+}
+
 export const READ_PROBES: readonly Probe[] = [
   read(['npm'], 'GET /npm/:name'),
   read(['npm'], 'GET /npm/:name/:version'),
@@ -141,6 +157,16 @@ export const READ_PROBES: readonly Probe[] = [
     }),
     read(['nuget'], `GET ${feed}/registration/:id/:file`, () => ({ params: { file: 'index.json' } })),
     list(['nuget'], `GET ${feed}/search`, search),
+    list(['nuget'], `GET ${feed}/autocomplete`, search),
+    read(['nuget'], `GET ${feed}/autocomplete`, ({ native }) => ({ query: { id: native } }), {
+      variant: 'versions',
+      evidence: ({ version }) => version,
+    }),
+    ...files('nuget', `GET ${feed}/odata/*`, {
+      entry: ({ native, version }) => `Packages(Id='${native}',Version='${version}')`,
+    }),
+    list(['nuget'], `GET ${feed}/odata/*`, () => ({ params: { '*': 'Search()' } })),
+    symbols(feed),
   ]),
 
   // Without a token of the caller, this one stays. Clients get it after the challenge.

@@ -384,7 +384,7 @@ export const CHECKS: readonly Check[] = [
   },
   {
     name: 'nuget',
-    proves: 'dotnet pushes, restores, searches and audits, also while the leader is killed',
+    proves: 'dotnet and PowerShell push, restore, search and audit, also while the leader is killed',
     command: 'make nuget QUICK=1',
     needs: ['root', 'dotnet', 'openssl', 'ip', 'network'],
     seconds: 220,

@@ -7,10 +7,11 @@ import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
-import { NUPKG_LIMITS } from '../../src/formats/nuget/archive/nupkg.js'
+import { NUPKG_LIMITS } from '../../src/formats/nuget/archive/package-zip.js'
 import type { Leaf } from '../../src/formats/nuget/gateway/feed-documents.js'
 import { SEARCH_LIMITS } from '../../src/formats/nuget/gateway/search.js'
 import { PAGES_MAX } from '../../src/formats/nuget/upstream/registration.js'
+import { VULNERABILITY_PAGES_MAX } from '../../src/formats/nuget/upstream/vulnerability-pages.js'
 import { ManifestCache } from '../../src/gateway/files/only-file.js'
 import { LIMITS } from '../../src/model/limit.js'
 import { parsePackageRef } from '../../src/model/package-id.js'
@@ -127,7 +128,7 @@ describe('hosted', () => {
     expect(JSON.stringify(await site.command('info nuget:Acme.Large'))).toMatch(/"MIT".*nuget:dep\.one/)
   })
 
-  test('a range that NuGet cannot read is left out of the registration, which it would refuse as a whole', async () => {
+  test('a range that NuGet cannot read becomes that of all versions, or it would refuse the whole registration', async () => {
     const readable = [
       '1.0',
       '[1.0]',
@@ -155,7 +156,7 @@ describe('hosted', () => {
     const [{ dependencies }] = (await entriesOf('acme.ranges'))[0].dependencyGroups
     expect(dependencies).toEqual([
       ...readable.map((range) => ({ id: expect.any(String), range })),
-      ...unreadable.map(() => ({ id: expect.any(String) })),
+      ...unreadable.map(() => ({ id: expect.any(String), range: '(, )' })),
     ])
   })
 
@@ -174,7 +175,6 @@ describe('hosted', () => {
     [nupkgOf('Bad', '1.0', ' '.repeat(NUPKG_LIMITS.textBytesMax)), 'more than 1048576 bytes'],
     [nupkgOf('Bad', '1.0.0.0.0'), 'version "1.0.0.0.0" is not valid'],
     [nupkgOf('Bad..Id', '1.0'), 'its id "Bad..Id"'],
-    [nupkgOf('Bad', '1.0', '<packageTypes><packageType name="SymbolsPackage"/></packageTypes>'), 'symbols'],
   ])('a bad package is refused where the client shows it (%#)', async (nupkg, why) => {
     const answer = await push(nupkg)
     expect([answer.status, answer.statusText, answer.headers.get('x-nuget-warning')]).toEqual([
@@ -274,7 +274,10 @@ describe('cached', () => {
     await once(server.listen(0, '127.0.0.1'), 'listening')
     url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
     offer('/feed/index.json', {
-      resources: [{ '@id': `${url}/about`, '@type': ['RegistrationsBaseUrl/3.0.0-rc'] }],
+      resources: [
+        { '@id': `${url}/about`, '@type': ['RegistrationsBaseUrl/3.0.0-rc'] },
+        { '@id': `${url}/weak/index.json`, '@type': 'VulnerabilityInfo/6.7.0' },
+      ],
     })
     await site.command(`upstream add public ${url}/feed/index.json --format nuget --private-network`)
   })
@@ -307,10 +310,12 @@ describe('cached', () => {
     ])
   })
 
-  test('a range of the upstream that NuGet cannot read is left out', async () => {
+  test('a range of the upstream that NuGet cannot read becomes that of all versions', async () => {
     const dependencyGroups = [{ dependencies: [{ id: 'Other', range: '[15.106.0.preview]' }] }]
     offerPackage('Ranged', { '1.0.0': { dependencyGroups } })
-    expect((await entriesOf('ranged'))[0].dependencyGroups).toEqual([{ dependencies: [{ id: 'Other' }] }])
+    expect((await entriesOf('ranged'))[0].dependencyGroups).toEqual([
+      { dependencies: [{ id: 'Other', range: '(, )' }] },
+    ])
   })
 
   test.each([
@@ -339,6 +344,62 @@ describe('cached', () => {
     })
     expect(await json('search?q=wombat')).toMatchObject(hitWith('1.0.0', '1.1.0'))
     expect(await json('search?q=wombat&prerelease=true')).toMatchObject(hitWith('1.0.0', '1.1.0', '4.0.0-rc'))
+  })
+
+  test('a search counts only some cached packages after its page', async () => {
+    for (const id of ['Counted.A', 'Counted.B', 'Counted.C']) {
+      offerPackage(id, { '1.0.0': {} })
+      await site.client.upstreams.store('nuget', id.toLowerCase(), '1.0.0.nupkg')
+    }
+    expect((await json('search?q=counted&take=1')).totalHits).toBe(3)
+    const limit = vi.spyOn(SEARCH_LIMITS, 'countLookupsMax', 'get').mockReturnValue(0 as never)
+    onTestFinished(() => limit.mockRestore())
+    expect((await json('search?q=counted&take=1')).totalHits).toBe(2)
+    expect(await site.said("/nuget/api/v2/Search()/$count?searchTerm='counted'")).toBe('200 3')
+    expect((await json('autocomplete?q=counted.b')).data).toEqual(['counted.b'])
+  })
+
+  test('a registration has the advisories of the upstream, and the imported ones', async () => {
+    const theirs = { advisoryUrl: 'https://advisories.example/1', severity: '3' }
+    const unreadable = [
+      { advisoryUrl: 'javascript:1', severity: '1' },
+      { ...theirs, severity: 'high' },
+    ]
+    offerPackage('Acme.Weak', {
+      '1.0.0': { vulnerabilities: [theirs, ...unreadable] },
+      '1.5.0': { vulnerabilities: [theirs] },
+    })
+    expect(await entriesOf('acme.weak')).toMatchObject([
+      { vulnerabilities: [theirs, { severity: '2' }] },
+      { vulnerabilities: [theirs] },
+    ])
+  })
+
+  test('a restore gets the advisories of the upstream about its own names, also while it fails', async () => {
+    const advisory = { severity: 2, url: 'https://advisories.example/2', versions: '(, 2.0.0)' }
+    const pages = [{ '@id': `${url}/weak/base.json` }, { '@id': `${url}/weak/update.json` }]
+    offer('/weak/index.json', Array(VULNERABILITY_PAGES_MAX + 1).fill(pages[0]))
+    offer('/weak/base.json', {
+      'public.web': [advisory],
+      'acme.spelled': [advisory],
+      'secret.web': [advisory],
+    })
+    offer('/weak/update.json', {
+      'Public.Web': [
+        { ...advisory, severity: 0 },
+        { ...advisory, versions: 'any' },
+      ],
+    })
+    expect(await json('vulnerabilities/index.json')).toMatchObject([{ '@name': 'all' }])
+    offer('/weak/index.json', pages)
+    expect(await json('vulnerabilities/index.json')).toMatchObject([
+      { '@name': 'all' },
+      { '@name': 'upstream' },
+    ])
+    const expected = { 'public.web': [advisory, { ...advisory, severity: 0 }] }
+    expect(await json('vulnerabilities/upstream.json')).toEqual(expected)
+    files.delete('/weak/update.json')
+    expect(await json('vulnerabilities/upstream.json')).toEqual(expected)
   })
 
   test('a missing page, or too many, fail the list and withdraw nothing', async () => {

@@ -8,8 +8,12 @@ import { bodyOf, crateOf } from './crate-fixture.js'
 import { publishBody } from './gateway-fixture.js'
 import { sampleImage } from './image-fixture.js'
 import { collect } from './package-fixture.js'
+import { portablePdbOf, symbolPathOf } from './pdb-fixture.js'
 import type { TestToken } from './private-registry.js'
 import { wheelOf } from './wheel-fixture.js'
+
+/** It is in the symbol package of the restricted NuGet package. */
+export const pdb = portablePdbOf('payroll')
 
 /** Returns routes of NuGet at both its addresses. */
 const inFeeds = (...routes: string[]) =>
@@ -28,7 +32,7 @@ const CASES = {
     GET /npm/-/package/:name/visibility, GET /npm/-/package/:name/collaborators, GET /npm/-/org/:scope/package,
     GET /cargo/index/*, GET /cargo/api/v1/crates/:name/:version/download, GET /cargo/api/v1/crates, GET /cargo/api/v1/crates/:name/owners,
     GET /pypi/simple/, GET /pypi/simple/:name/, GET /pypi/files/:name/:file, GET /files/*, GET /maven/*, GET /go/*,
-    ${inFeeds('GET content/:id/index.json', 'GET content/:id/:version/:file', 'GET registration/:id/:file', 'GET search')},
+    ${inFeeds('GET content/:id/index.json', 'GET content/:id/:version/:file', 'GET registration/:id/:file', 'GET search', 'GET autocomplete', 'GET odata/*', 'GET symbols/*')},
     GET /v2/_catalog, GET /v2/:name/tags/list, GET /v2/:name/referrers/:digest, GET /v2/:name/manifests/:reference, GET /v2/:name/blobs/:digest,
     GetManifest, GetImageBlob, ListRepositories, ListImageTags, ListManifests, ListReferrers,
     GET /api/v1/packages, GET /api/v1/packages/:namespace/:name, GET /api/v1/packages/:namespace/:name/versions,
@@ -52,7 +56,7 @@ const CASES = {
     GET /npm/-/team/:scope/:team/package,
     GET /manual, GET /manual/*, GET /cargo/me, GET /cargo/index/config.json, GET /api/openapi.json, GET /api/v1/packages/:name, GET /api/v1/trending,
     GET /pypi/simple, GET /pypi/simple/:name, GET /pypi/_/oidc/audience, GET /files, GET /maven,
-    ${inFeeds('GET index.json', 'GET vulnerabilities/index.json', 'GET vulnerabilities/all.json')},
+    ${inFeeds('GET index.json', 'GET vulnerabilities/index.json', 'GET vulnerabilities/all.json', 'GET vulnerabilities/upstream.json', 'GET odata')},
     GET /v2/, GET /v2/token, POST /v2/token,
     GET /cli.tgz, GET /sign-in/start, GET /sign-in/callback, GET /packages/:name, GET /accounts, GET /accounts/:name, GET /writes,
     GET /setup, GET /webhooks, GET /account, GET /assets/:file, GET /login/key, GET /login/npm/:pageId, GET /login/cargo, GET /login/browser,
@@ -63,7 +67,7 @@ const CASES = {
     ListAccounts, ListTeams, ListInvitations, GetAccessSettings, ListAccessChanges, ListWrites, IsRevoked, PreviewRevocation, ListUpstreams, GetUpstreamCache,
     DescribeUpstreamPackage, ListUpstreamPackages, GET /upstream, GET /upstream/image, GET /admin/upstreams, GET /admin/upstreams/cache,
     GetUpstreamManifest, GetUpstreamBlob, ListUpstreamTags, ListUpstreamReferrers,
-    FindUpstreamPackage, FetchUpstreamVersion, DownloadUpstreamFile, ListUpstreamKeys, GetUpstreamAttestations, ListWebhooks, Backup, PreviewDeletion, PreviewTakedown,
+    FindUpstreamPackage, FetchUpstreamVersion, DownloadUpstreamFile, ListUpstreamKeys, GetUpstreamAttestations, GetUpstreamAdvisories, ListWebhooks, Backup, PreviewDeletion, PreviewTakedown,
     PreviewImageTakedown, FindAffected, FindDownloaders, GetImageReports, ListImages, GET /affected, ListOldAddresses`,
   /** The answer changes with the log or with the requests before it. So it is only searched for canaries. */
   varies: `
@@ -277,6 +281,7 @@ export async function requestOf(
     const id = `${namespace}.${name}`
     Object.assign(params, {
       id,
+      '*': route.includes('symbols') ? symbolPathOf('lib.pdb', pdb) : 'Search()',
       file: route.includes('registration') ? 'index.json' : `${id}.${version}.nupkg`,
     })
   }

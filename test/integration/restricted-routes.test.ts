@@ -17,6 +17,7 @@ import { bodyOf } from './crate-fixture.js'
 import { pushOverHttp } from './image-fixture.js'
 import { OddUpstream } from './odd-upstream.js'
 import { newSigner } from './package-fixture.js'
+import { snupkgOf } from './pdb-fixture.js'
 import { PrivateRegistry, publishSamples, type TestToken } from './private-registry.js'
 import {
   archive,
@@ -29,6 +30,7 @@ import {
   npmBody,
   OPEN,
   PYTHON,
+  pdb,
   ROWS,
   type Row,
   requestOf,
@@ -249,13 +251,16 @@ test('in a guarded registry with warm caches, every route answers an outsider as
   await put(`/files/payroll/${NAME}`, `the file of ${NAME}`)
   await put(`/maven/com/payroll/${NAME}/1.0/${NAME}-1.0.jar`, `the jar of ${NAME}`)
   await put(`/go/payroll.example/${NAME}/@v/v1.0.0.zip`, moduleZipOf(`payroll.example/${NAME}`, 'v1.0.0'))
-  const push = pushOf(nupkgOf(`payroll.${NAME}`, '1.0.0'))
-  await put(
-    '/nuget/v3/package',
-    push.body as Buffer,
-    'PUT',
-    new Headers(push.headers).get('content-type') ?? '',
-  )
+  const id = `payroll.${NAME}`
+  for (const bytes of [nupkgOf(id, '1.0.0'), snupkgOf(id, '1.0.0', { 'lib.pdb': pdb })]) {
+    const push = pushOf(bytes)
+    await put(
+      '/nuget/v3/package',
+      push.body as Buffer,
+      'PUT',
+      new Headers(push.headers).get('content-type') ?? '',
+    )
+  }
   await pushOverHttp(sites[0]?.url ?? '', member.text, `payroll/${NAME}`, image, '1.0.0')
   await catchUp()
   for (const { url } of sites) {

@@ -1,21 +1,24 @@
 // `dotnet` as people use it. Each function returns the problems that it has found.
+import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
+import { createServer } from 'node:http'
 import { join } from 'node:path'
+import { snupkgOf } from '../../.build/test/integration/pdb-fixture.js'
 import { nupkgOf } from '../../.build/test/integration/zip-fixtures.js'
 import { duringKills } from '../python/outages.mjs'
 import { projectOf } from './dotnet-user.mjs'
 
-const lacking = (text, ...wanted) =>
+export const lacking = (text, ...wanted) =>
   wanted.flatMap((each) => (text.includes(each) ? [] : `no ${JSON.stringify(each)} in: ${text}`))
-const referenceTo = (id, version) => `<PackageReference Include="${id}" Version="${version}" />`
+export const referenceTo = (id, version) => `<PackageReference Include="${id}" Version="${version}" />`
 
-async function push(user, id, version, more, options = '') {
+export async function push(user, id, version, more, options = '') {
   user.put({ 'made.nupkg': nupkgOf(id, version, more) })
   return user.dotnet(`nuget push made.nupkg${options}`)
 }
 
 /** Restores a project with empty caches. @returns what it prints, and the lock file */
-async function restore(user, id, version, options = '') {
+export async function restore(user, id, version, options = '') {
   user.put({
     'app/app.csproj': projectOf(
       '<RestorePackagesWithLockFile>true</RestorePackagesWithLockFile>',
@@ -79,12 +82,14 @@ export async function floatUnlistAndLock(author, user) {
 export async function showRefusals(registry, author, stranger) {
   await push(author, 'Acme.Twice', '1.0')
   const source = `${registry.balancer.address}/nuget/v3/index.json`
+  stranger.put({ 'made.snupkg': snupkgOf('Acme.Keyed', '1.0', {}) })
   return [
     ...lacking(await push(author, 'Acme.Twice', '1.0', '').catch(String), '409', 'already'),
     ...lacking(await push(author, 'Acme.Twice', '1.0', '', ' --skip-duplicate'), 'already exists'),
     ...lacking(await push(author, 'Acme.Bad', '1.0', '<open>').catch(String), 'no valid XML'),
     ...lacking(
       await push(stranger, 'Acme.Keyed', '1.0', '', ` --source ${source} --api-key ${registry.token}`),
+      'made.snupkg',
       'was pushed',
     ),
   ]
@@ -112,6 +117,45 @@ export async function auditInRestore(registry, author, user) {
     ),
     ...lacking(await user.market('audit', 'app').catch(String), 'TEST-1'),
   ]
+}
+
+/** The upstream is a static feed on this machine, whose one package is vulnerable. */
+export async function auditByUpstream(registry, user) {
+  const files = new Map()
+  const server = createServer(({ url }, response) =>
+    response.writeHead(files.has(url) ? 200 : 404).end(files.get(url)),
+  )
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const base = `http://127.0.0.1:${server.address().port}`
+  const url = 'https://advisories.example/UPSTREAM-1'
+  const catalogEntry = {
+    id: 'Leaky.Web',
+    version: '1.0.0',
+    vulnerabilities: [{ advisoryUrl: url, severity: '3' }],
+  }
+  const resources = [
+    { '@id': base, '@type': 'RegistrationsBaseUrl' },
+    { '@id': `${base}/pages.json`, '@type': 'VulnerabilityInfo/6.7.0' },
+  ]
+  const documents = {
+    '/index.json': { resources },
+    '/leaky.web/index.json': { items: [{ items: [{ catalogEntry, packageContent: `${base}/package` }] }] },
+    '/pages.json': [{ '@id': `${base}/page.json` }],
+    '/page.json': { 'leaky.web': [{ severity: 3, url, versions: '(, 2.0.0)' }] },
+  }
+  for (const [path, value] of Object.entries(documents)) files.set(path, JSON.stringify(value))
+  files.set('/package', nupkgOf('Leaky.Web', '1.0.0'))
+  try {
+    const options = '--format nuget --private-network --packages leaky.*'
+    await registry.market('upstream', 'add', 'leaky', `${base}/index.json`, ...options.split(' '))
+    return [
+      ...lacking(await restore(user, 'Leaky.Web', '1.0'), 'NU1904', url),
+      ...lacking(await user.dotnet('list app package --vulnerable'), 'Critical', url),
+    ]
+  } finally {
+    await registry.market('upstream', 'remove', 'leaky')
+    server.close().closeAllConnections()
+  }
 }
 
 /** @param gitea a feed that is not ours */

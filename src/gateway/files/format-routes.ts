@@ -8,5 +8,5 @@ export interface FormatRoutes {
   readonly rows: Readonly<Record<string, RouteRule>>
   plugin(parts: GatewayParts): FastifyPluginAsync
   /** Returns the address of a route for one that clients spell in another way. Other addresses must stay. */
-  rewriteUrl?(url: string): string
+  rewriteUrl?(url: string, method: string): string
 }

@@ -23,7 +23,7 @@ import { ensureBlob } from './uploaded-blob.js'
  */
 export async function storeFile(
   context: RegistryContext,
-  { metadata, readme }: SignedVersion,
+  { metadata, readme, importRank }: SignedVersion,
   { content, ...signed }: SignedFile,
   signers: readonly VerifiedKey[],
   options: CallOptions,
@@ -44,7 +44,7 @@ export async function storeFile(
           },
         }
   const sender = senderOf(options)
-  const { identity, indexMetadata, ...inside } = await context.content.run(
+  const { identity, indexMetadata, fileKeys, ...inside } = await context.content.run(
     sender,
     FILE_READERS.inspectFile,
     metadata.id,
@@ -57,7 +57,16 @@ export async function storeFile(
     metadata,
   )
   const receivedMs = context.clock.wallMs()
-  await checkClaims(context, { id: metadata.id, head: signed, content: stored, sender, signers, receivedMs })
+  const isImported = importRank !== undefined
+  await checkClaims(context, {
+    id: metadata.id,
+    head: signed,
+    content: stored,
+    sender,
+    signers,
+    receivedMs,
+    isImported,
+  })
   if (content !== undefined) await context.uploads.check(options.caller, sizeBytes)
   const blobs = await Promise.all([
     uploaded ?? context.blobs.write(once(content as Uint8Array), { digest, sizeBytes }),
@@ -67,7 +76,7 @@ export async function storeFile(
   ])
   const { clusterVersion } = context.state.applied
   const fields = withIndexMetadata(metadata.id, { ...signed, identity }, indexMetadata, clusterVersion)
-  return { fields, blobs: blobs.filter((blob) => blob !== undefined) }
+  return { fields: { ...fields, fileKeys }, blobs: blobs.filter((blob) => blob !== undefined) }
 }
 
 /** Only the first file brings the readme, unless the stored one is lost. */

@@ -1,6 +1,7 @@
 import type { StoredFile } from '../../archive/stored-file.js'
 import { checkImportPaths } from '../../formats/go/registry/import-paths.js'
 import { checkPluginPrefix } from '../../formats/maven/registry/prefix-claim.js'
+import { checkSymbolPackage } from '../../formats/nuget/registry/symbol-packages.js'
 import type { VerifiedKey } from '../../model/command.js'
 import { managerOf, type PackageManager } from '../../model/format.js'
 import type { PackageId } from '../../model/package-id.js'
@@ -17,12 +18,15 @@ export interface NewFile {
   readonly signers: readonly VerifiedKey[]
   /** By the clock of this node. */
   readonly receivedMs: number
+  /** Whether an import brings it from another registry. */
+  readonly isImported: boolean
 }
 
 /** The formats in which a build can get a file without naming its package. */
 const CLAIM_CHECKS: Readonly<Partial<Record<PackageManager, typeof checkClaims>>> = {
   go: checkImportPaths,
   maven: checkPluginPrefix,
+  nuget: checkSymbolPackage,
 }
 
 /** Refuses a file that builds would take in place of a package of somebody else. @throws NAME_TAKEN, UPSTREAM_FAILED */

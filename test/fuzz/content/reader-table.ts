@@ -17,7 +17,7 @@ import { type Generators, within } from './filler.js'
 import { TAR_FILES, ZIP_FILES } from './generators/archive.js'
 import { MODULE, MODULE_ZIPS } from './generators/go.js'
 import { PLUGIN_JARS, POMS } from './generators/maven.js'
-import { NUPKGS } from './generators/nuget.js'
+import { NUPKGS, PDB_KEY, SNUPKGS } from './generators/nuget.js'
 import { CATALOG_PAGES, CONFIGS, MANIFESTS, REFERRER_PAGES, TAG_PAGES } from './generators/oci.js'
 import {
   archiveOf,
@@ -107,6 +107,9 @@ export const READER_TABLE: readonly ReaderRow[] = [
 
   rows('nuget', FILE_READERS.readNupkg, NUPKGS, (zip) => [fileInMemory(zip)]),
   rows('nuget', FILE_READERS.inspectFile, NUPKGS, (zip) => [IDS.nuget, 'web.1.0.0.nupkg', fileInMemory(zip)]),
+  rows('nuget', FILE_READERS.readNupkg, SNUPKGS, (zip) => [fileInMemory(zip)]),
+  rows('nuget', FILE_READERS.pdbIn, SNUPKGS, (zip) => [fileInMemory(zip), PDB_KEY]),
+  rows('nuget', FILE_READERS.outlineOf, NUPKGS, (zip) => [fileInMemory(zip)]),
   rows('nuget', FILE_READERS.nuspecIn, NUPKGS, (zip) => [fileInMemory(zip)]),
 
   rows('oci', IMAGE_READERS.parseManifest, MANIFESTS, asBytes),

@@ -1,4 +1,5 @@
 import { fileInMemory } from '../../../src/archive/stored-file.js'
+import { parseODataQuery } from '../../../src/formats/nuget/gateway/odata-query.js'
 import { PAGE_TYPES } from '../../../src/formats/pypi/gateway/project-page.js'
 import type { UpstreamListingParts } from '../../../src/gateway/index-entries.js'
 import { INDEX_READERS as INDEX } from '../../../src/gateway/index-readers.js'
@@ -10,7 +11,13 @@ import { nuspecOf } from '../../integration/zip-fixtures.js'
 import { within } from './filler.js'
 import { GO_MODS, MODULE, MODULE_ZIPS } from './generators/go.js'
 import { ARCHETYPE_CATALOGS, IVY_FILES, POMS } from './generators/maven.js'
-import { NUPKGS, NUSPEC_ELEMENTS } from './generators/nuget.js'
+import {
+  NUGET_IDS,
+  NUPKGS,
+  NUSPEC_ELEMENTS,
+  VULNERABILITY_INDEXES,
+  VULNERABILITY_PAGES,
+} from './generators/nuget.js'
 import { CRATES } from './generators/packages.js'
 import { DISTRIBUTIONS } from './generators/pypi.js'
 import {
@@ -85,6 +92,14 @@ function renderedRegistration(cached: ReadDocument): Uint8Array {
   return INDEX.renderRegistration.read(REGISTRY_URL, 'web', [], listingOf(cached)).compressed
 }
 
+const jsonOf = (value: object) => Buffer.from(JSON.stringify(value))
+
+const ODATA_QUERY = parseODataQuery('Packages', { $filter: "Id ne 'a'", $orderby: 'Id,Version desc' })
+
+function odataEntriesOf(cached: ReadDocument) {
+  return INDEX.selectODataEntries.read(renderedRegistration(cached), ODATA_QUERY)
+}
+
 /** These spend most of their time on sorting versions. */
 export const SORTING_READERS: readonly ReaderRow['reader'][] = [
   UPSTREAM.mergeMavenListings,
@@ -94,6 +109,7 @@ export const SORTING_READERS: readonly ReaderRow['reader'][] = [
   INDEX.renderGoIndex,
   INDEX.renderNugetVersions,
   INDEX.renderRegistration,
+  INDEX.selectODataEntries,
 ]
 
 /** The part of `READER_TABLE` for what upstreams send, and for the indexes that are rendered from it. */
@@ -181,6 +197,30 @@ export const UPSTREAM_ROWS: readonly ReaderRow[] = [
     'web',
     [],
     listingOf(cached),
+  ]),
+  rows('nuget', UPSTREAM.readVulnerabilityIndex, VULNERABILITY_INDEXES, (index) => [jsonOf(index)]),
+  rows(
+    'nuget',
+    UPSTREAM.readVulnerabilityPages,
+    VULNERABILITY_PAGES,
+    (page) => [[jsonOf(page)]],
+    hasVersions,
+  ),
+  rows('nuget', UPSTREAM.mergeVulnerabilities, VULNERABILITY_PAGES, (page) =>
+    asGroup(UPSTREAM.readVulnerabilityPages.read([jsonOf(page)])),
+  ),
+  rows('nuget', INDEX.selectODataIds, NUGET_IDS, (ids) => [ids, ODATA_QUERY]),
+  rows('nuget', INDEX.selectODataEntries, CACHED.nuget, (cached) => [
+    renderedRegistration(cached),
+    ODATA_QUERY,
+  ]),
+  rows('nuget', INDEX.renderODataFeed, CACHED.nuget, (cached) => [
+    REGISTRY_URL,
+    { entries: odataEntriesOf(cached) },
+  ]),
+  rows('nuget', INDEX.renderODataEntry, CACHED.nuget, (cached) => [
+    REGISTRY_URL,
+    defined(odataEntriesOf(cached)[0], 'an entry'),
   ]),
   rows('nuget', INDEX.findLeaf, CACHED.nuget, (cached) => [renderedRegistration(cached), '1.0.0']),
   rows('nuget', INDEX.versionsInRegistration, CACHED.nuget, (cached) => [renderedRegistration(cached)]),

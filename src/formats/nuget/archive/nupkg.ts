@@ -1,30 +1,26 @@
 import { licenseInTexts } from '../../../archive/license-text.js'
 import { readmeFields } from '../../../archive/readme.js'
 import type { InspectedFile, StoredFile } from '../../../archive/stored-file.js'
-import { XmlProblem } from '../../../archive/xml-tree.js'
 import { ZipArchive, ZipDamage, type ZipEntry } from '../../../archive/zip-file.js'
 import { MarketplaceError } from '../../../model/error.js'
 import { LIMITS } from '../../../model/limit.js'
 import type { Dependency, PackageMetadata } from '../../../model/metadata.js'
 import { UNRESOLVABLE } from '../../../model/metadata-rules.js'
 import { type PackageName, parsePackageRef } from '../../../model/package-id.js'
-import { quietly } from '../../../model/quietly.js'
 import { quoted } from '../../../model/quoted.js'
 import { indexMetadataOf, requirementsOf } from '../model/catalog-entry.js'
-import { isPackageId, NUGET, NUPKG } from '../model/nuget-format.js'
+import {
+  type Ending,
+  endingOf,
+  isPackageId,
+  LEGACY_SYMBOLS,
+  NUGET,
+  NUPKG,
+  SNUPKG,
+} from '../model/nuget-format.js'
 import { type Nuspec, readNuspec } from './nuspec.js'
-
-const MIB = 1024 * 1024
-
-export const NUPKG_LIMITS = {
-  /** Of the `.nuspec`. A larger readme or license is not read. */
-  textBytesMax: 1 * MIB,
-  /** Of the directory of the zip. */
-  listBytesMax: 32 * MIB,
-  /** Dependencies and tags beyond these are not shown. */
-  dependenciesMax: 800,
-  tagsMax: 64,
-} as const
+import { invalid, NUPKG_LIMITS, pathOf, unpacked, withZip } from './package-zip.js'
+import { isPdb, listSymbols } from './symbols.js'
 
 /** The kinds of versions, by the type of their package. All others are libraries. */
 const KINDS: ReadonlyMap<string, string> = new Map([
@@ -35,20 +31,23 @@ const KINDS: ReadonlyMap<string, string> = new Map([
 /** A package, with the name that its file gets here. */
 export interface InspectedNupkg extends InspectedFile {
   readonly name: string
+  readonly ending: Ending
+  readonly hasPdbs: boolean
+  /** For a symbol package: says which of its PDBs the symbol server leaves out. */
+  readonly warning?: string | undefined
 }
 
-/** Reads and checks a package. @throws ARCHIVE_INVALID, INVALID_NAME, INVALID_VERSION */
-export function readNupkg(file: StoredFile): Promise<InspectedNupkg> {
+/**
+ * Reads and checks a package, or a symbol package.
+ * @param name that of the file. Only this tells the older form of symbol packages from a package
+ * @throws ARCHIVE_INVALID, INVALID_NAME, INVALID_VERSION
+ */
+export function readNupkg(file: StoredFile, name = ''): Promise<InspectedNupkg> {
   return withZip(file, async (zip, entries) => {
     await zip.checkLayout(entries)
     const leaving = entries.find(({ name }) => /^[/\\]|^[a-z]:|(^|[/\\])\.\.([/\\]|$)/i.test(pathOf(name)))
     if (leaving !== undefined) throw invalid(`${quoted(leaving.name)} leads out of the package`)
     const nuspec = readNuspec(await unpacked(zip, nuspecAmong(entries)))
-    if (nuspec.packageTypes.includes('symbolspackage'))
-      throw invalid(
-        'it has symbols, which this registry does not serve',
-        'put them into the package itself: <DebugType>embedded</DebugType>',
-      )
     const readText = async (path: string | undefined) => {
       const wanted = path
         ?.replaceAll('\\', '/')
@@ -60,19 +59,30 @@ export function readNupkg(file: StoredFile): Promise<InspectedNupkg> {
     const licenseText = await readText(nuspec.licenseFile)
     const license = nuspec.license ?? (licenseText && licenseInTexts([Buffer.from(licenseText).toString()]))
     const { readme, signed } = readmeFields(await readText(nuspec.readmeFile))
-    return {
-      name: `${nuspec.id}.${nuspec.version}${NUPKG}`,
+    const ending = endingFor(nuspec, name)
+    const inspected = {
+      name: `${nuspec.id}.${nuspec.version}${ending}`,
+      ending,
+      identity: ending.slice(1),
       metadata: { ...metadataOf({ ...nuspec, license }), ...signed },
       readme,
-      identity: 'nupkg',
-      indexMetadata: indexMetadataOf(nuspec),
+      hasPdbs: entries.some(isPdb),
     }
+    if (ending === NUPKG) return { ...inspected, indexMetadata: indexMetadataOf(nuspec) }
+    // NuGet leaves the license out of the manifest of a symbol package.
+    return { ...inspected, ...(await listSymbols(zip, entries, nuspec.id)), inheritsLicense: true }
   })
+}
+
+function endingFor({ id, version, packageTypes }: Nuspec, name: string): Ending {
+  if (packageTypes.includes('symbolspackage')) return SNUPKG
+  const isLegacy = name.toLowerCase().endsWith(LEGACY_SYMBOLS) && endingOf(name, id, version) !== NUPKG
+  return isLegacy ? LEGACY_SYMBOLS : NUPKG
 }
 
 /** As {@link readNupkg}, for a file that has its name already. @throws also MANIFEST_MISMATCH */
 export async function inspectNupkg(name: string, file: StoredFile): Promise<InspectedFile> {
-  const inspected = await readNupkg(file)
+  const inspected = await readNupkg(file, name)
   if (name.toLowerCase() === inspected.name.toLowerCase()) return inspected
   throw new MarketplaceError({
     reason: 'MANIFEST_MISMATCH',
@@ -96,11 +106,6 @@ export async function downloadProblem(file: StoredFile): Promise<string | undefi
     if (error instanceof ZipDamage) return error.message
     throw error
   }
-}
-
-/** Names in a package are written as in an address. */
-function pathOf(name: string): string {
-  return quietly(() => decodeURIComponent(name)) ?? name
 }
 
 function nuspecAmong(entries: readonly ZipEntry[]): ZipEntry {
@@ -149,32 +154,4 @@ function metadataOf(nuspec: Nuspec): PackageMetadata {
 /** A character has at most three bytes for each of its units. */
 function shortened(text: string, bytesMax: number): string {
   return text.slice(0, bytesMax / 3).toWellFormed()
-}
-
-async function withZip<T>(
-  file: StoredFile,
-  use: (zip: ZipArchive, entries: readonly ZipEntry[]) => Promise<T>,
-): Promise<T> {
-  try {
-    await using zip = await ZipArchive.open(file, NUPKG_LIMITS.listBytesMax)
-    return await use(zip, [...zip.entries()])
-  } catch (cause) {
-    if (cause instanceof XmlProblem) throw invalid(`its .nuspec ${cause.message}`)
-    throw cause instanceof ZipDamage ? invalid(cause.message) : cause
-  }
-}
-
-async function unpacked(zip: ZipArchive, entry: ZipEntry): Promise<Uint8Array> {
-  const found = await zip.unpack(entry, NUPKG_LIMITS.textBytesMax)
-  if ('problem' in found) throw invalid(`${quoted(entry.name)} cannot be read: ${found.problem}`)
-  return found.bytes
-}
-
-function invalid(why: string, help = 'make it again with `dotnet pack`'): MarketplaceError {
-  return new MarketplaceError({
-    reason: 'ARCHIVE_INVALID',
-    field: 'file',
-    message: `the package is refused: ${why}`,
-    help,
-  })
 }

@@ -48,6 +48,7 @@ async function setUp(files: Record<string, string>, hasUpstream?: boolean) {
     text,
     notes: first.notes,
     others: first.otherSettings(),
+    problems: first.problems?.(),
     keys: merged.sources.map(({ key }) => key),
     patterns: merged.mapping.find(({ key }) => key === 'ggen-market')?.patterns,
   }
@@ -73,10 +74,10 @@ test('without a folder, the file also turns off the feeds that only other people
 test.each([OWN, PARENT, USER])('the registry gets the patterns that %s gives to a feed', async (path) => {
   const sections =
     sources(feed('old'), FOLDER) + mapping({ old: '*', local: 'Own.*', 'ggen-market': 'Acme.*' })
-  const { patterns, notes, others } = await setUp({ [path]: sections })
+  const { patterns, notes, problems } = await setUp({ [path]: sections })
   expect(patterns).toEqual(['Acme.*', '*'])
   expect(notes).toContain('packageSourceMapping now gives ggen-market the patterns of old: *')
-  expect(others).toEqual([])
+  expect(problems).toEqual([])
 })
 
 test('a check finds a mapping to a source that is off', () => {
@@ -84,8 +85,8 @@ test('a check finds a mapping to a source that is off', () => {
   const home = homeWith({
     [OWN]: sources('<clear />', registry) + mapping({ old: '*', 'ggen-market': 'A.*' }),
   })
-  expect(DOTNET_SETUP.files(placeIn(home), 'dotnet').otherSettings()).toMatchObject([
-    { name: expect.stringContaining('packageSourceMapping that gives ids to old') },
+  expect(DOTNET_SETUP.files(placeIn(home), 'dotnet').problems?.()).toEqual([
+    { warning: expect.stringContaining('gives * to the source old, which is off'), failsCheck: true },
   ])
 })
 

@@ -2,7 +2,7 @@ import { basename, dirname, join } from 'node:path'
 import { childrenOf, elementAt } from '../../../archive/xml-tree.js'
 import type { FileSetting } from '../../../cli/setup/file-setting.js'
 import { isSameAddress, type OtherSetting, textOf } from '../../../cli/setup/other-settings.js'
-import type { FormatSetup, ToolFiles, ToolPlace } from '../../../cli/setup/tool-files.js'
+import type { FormatSetup, SetupProblem, ToolFiles, ToolPlace } from '../../../cli/setup/tool-files.js'
 import { rootOf } from '../../../cli/setup/xml-settings.js'
 import { NUGET } from '../model/nuget-format.js'
 import {
@@ -83,7 +83,11 @@ function dotnetFiles(place: ToolPlace): ToolFiles {
     user: [{ path: own, format: NUGET_CONFIG, settings: [{ at: ['config', 'ggenMarketUrl'], value: url }] }],
     token: { path: own, format: NUGET_CONFIG, at: [...credentials, 'ClearTextPassword'] },
     beside: [{ at: [...credentials, 'Username'], value: 'token' }],
-    otherSettings: () => [...otherSources(place, path, registry), ...sourcesBelow(project, registry)],
+    otherSettings: () => [
+      ...otherSources(settingsAt(place, path), registry),
+      ...sourcesBelow(project, registry),
+    ],
+    problems: () => mappingProblems(settingsAt(place, path)),
     notes: [
       ...lossNotes(before, after, place),
       ...(authority || mayNeedAuthority
@@ -165,23 +169,33 @@ function otherFeeds(sources: readonly ConfigEntry[], registry: string): OtherSet
 }
 
 /** Reads the file of the project, and those that it inherits. */
-function otherSources(place: ToolPlace, path: string, registry: string): OtherSetting[] {
-  const settings = mergedSettings([...inheritedFiles(place), { path, text: textOf(path) }])
+function settingsAt(place: ToolPlace, path: string): DotnetSettings {
+  return mergedSettings([...inheritedFiles(place), { path, text: textOf(path) }])
+}
+
+function hasRegistry({ sources }: DotnetSettings): boolean {
+  return sources.some(({ key }) => isSameKey(key, NAME))
+}
+
+function otherSources(settings: DotnetSettings, registry: string): OtherSetting[] {
   const disabling = settings.disabled.find(({ key }) => key === NAME)
   if (disabling !== undefined)
     return [{ place: disabling.place, name: 'disabledPackageSources', effect: 'wins' }]
-  if (!settings.sources.some(({ key }) => isSameKey(key, NAME))) return []
-  const unmapped = ownPatterns(settings).length === 0 ? settings.mapping : strandedMappings(settings)
-  return [
-    ...otherFeeds(settings.sources, registry),
-    ...unmapped.map(
-      ({ key, place }): OtherSetting => ({
-        place,
-        name: `a packageSourceMapping that gives ids to ${key} and not to ${NAME}`,
-        effect: 'adds',
-      }),
-    ),
-  ]
+  return hasRegistry(settings) ? otherFeeds(settings.sources, registry) : []
+}
+
+function mappingProblems(settings: DotnetSettings): SetupProblem[] {
+  const [first] = settings.mapping
+  if (first === undefined || !hasRegistry(settings)) return []
+  const warnings = strandedMappings(settings).map(
+    ({ key, place, patterns }) =>
+      `packageSourceMapping in ${place} gives ${patterns.join(', ')} to the source ${key}, which is off. Those packages are not found: give the patterns to ${NAME}`,
+  )
+  if (warnings.length === 0 && ownPatterns(settings).length === 0)
+    warnings.push(
+      `packageSourceMapping in ${first.place} gives no pattern to ${NAME}, so dotnet never asks it`,
+    )
+  return warnings.map((warning) => ({ warning, failsCheck: true }))
 }
 
 /** Reads the settings of subfolders, and the files of MSBuild. `setup` changes neither. */

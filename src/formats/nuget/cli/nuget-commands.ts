@@ -9,6 +9,8 @@ export const NUGET_COMMANDS: FormatCommands = {
   locks: NUGET_LOCK,
   source: {
     open: async (base, token) => (await import('./nuget-source.js')).openNugetSource(base, token),
+    openListed: async (server, files) =>
+      (await import('./nuget-source.js')).openListedNugetSource(server, files),
     publicNames: [
       'newtonsoft.json',
       'system.memory',

@@ -1,6 +1,13 @@
 import { entryOf, textOf } from '../../../archive/plain-value.js'
+import type { ListedPackageFile } from '../../../cli/format-commands.js'
 import { completeNames, readListing } from '../../../cli/moving/listing.js'
-import type { Source, SourceNames, SourcePackage, SourceVersion } from '../../../cli/moving/source.js'
+import type {
+  Source,
+  SourceFile,
+  SourceNames,
+  SourcePackage,
+  SourceVersion,
+} from '../../../cli/moving/source.js'
 import { SourceServer, SourceTrouble } from '../../../cli/moving/source-server.js'
 import { type PackageRef, parsePackageRef } from '../../../model/package-id.js'
 import type { Table } from '../../../model/table.js'
@@ -9,6 +16,7 @@ import type { DocumentRequests } from '../../../upstream/document-requests.js'
 import { strongestHash } from '../../../upstream/integrity.js'
 import { failUnusable } from '../../../upstream/look-up.js'
 import { NUGET, NUPKG } from '../model/nuget-format.js'
+import { fileAt } from '../model/nuget-layout.js'
 import { feedText, fetchFeedBody, parseFeedJson, resourcesOf, tablesOf } from '../upstream/feed.js'
 import { fetchRegistration, type RemoteEntry } from '../upstream/registration.js'
 
@@ -18,11 +26,19 @@ export function openNugetSource(base: string, token: string | undefined): Source
   return new NugetSource(new SourceServer('nuget', base, { token }))
 }
 
+/** No protocol lists symbol packages. They come from the listing of a repository manager. */
+export function openListedNugetSource(server: SourceServer, files: readonly ListedPackageFile[]): Source {
+  return new NugetSource(server, files)
+}
+
 /** A feed of protocol 3, by the address of its service index. */
 class NugetSource implements Source {
   readonly manager = 'nuget'
 
-  constructor(readonly server: SourceServer) {}
+  constructor(
+    readonly server: SourceServer,
+    private readonly listed: readonly ListedPackageFile[] = [],
+  ) {}
 
   refOf(name: string): PackageRef {
     return parsePackageRef(NUGET.qualifiedName(name.replace(/^nuget:/, '')))
@@ -55,11 +71,19 @@ class NugetSource implements Source {
       name,
       ref,
       manager: 'nuget',
-      versions: entries.map(versionOf),
+      versions: entries.map((entry) => versionOf(entry, this.#symbolsOf(entry))),
       tags: new Map(),
       maintainers: [],
       refused: [],
     }
+  }
+
+  #symbolsOf({ id, version }: RemoteEntry): SourceFile[] {
+    return this.listed.flatMap(({ path, version: listedVersion, archiveUrl, hash, sizeBytes }) => {
+      if (listedVersion.toLowerCase() !== version.toLowerCase()) return []
+      const ending = fileAt(path)?.ending ?? NUPKG
+      return ending === NUPKG ? [] : [{ name: `${id}.${version}${ending}`, archiveUrl, hash, sizeBytes }]
+    })
   }
 }
 
@@ -72,15 +96,10 @@ async function fetchJson(requests: DocumentRequests, url: string): Promise<Table
   }
 }
 
-function versionOf({
-  id,
-  version,
-  url,
-  integrity,
-  listed,
-  deprecated,
-  publishedAtMs,
-}: RemoteEntry): SourceVersion {
+function versionOf(
+  { id, version, url, integrity, listed, deprecated, publishedAtMs }: RemoteEntry,
+  symbols: readonly SourceFile[],
+): SourceVersion {
   const named = strongestHash(integrity)
   const hash = named && {
     algorithm: named.algorithm,
@@ -88,7 +107,7 @@ function versionOf({
   }
   return {
     version,
-    files: [{ name: `${id}.${version}${NUPKG}`, archiveUrl: url, hash }],
+    files: [{ name: `${id}.${version}${NUPKG}`, archiveUrl: url, hash }, ...symbols],
     publishedAtMs,
     deprecated,
     yanked: !listed,

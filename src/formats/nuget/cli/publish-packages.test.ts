@@ -19,12 +19,7 @@ async function dryRun(...names: string[]): Promise<string> {
   return printed.join('')
 }
 
-test.each(['Web.1.0.0.snupkg', 'Web.1.0.0.symbols.nupkg'])(
-  'the symbol package %s is left out',
-  async (name) => {
-    const printed = await dryRun(name, 'Web.1.0.0.nupkg')
-    expect(printed).toContain(`${name} is left out`)
-    expect(printed.match(/would publish/g)).toHaveLength(1)
-    expect(await dryRun(name)).toContain('error: the registry takes no symbol packages')
-  },
-)
+test('a symbol package of the older form keeps its ending, and comes after its package', async () => {
+  const printed = await dryRun('Web.1.0.0.symbols.nupkg', 'Web.1.0.0.nupkg')
+  expect(printed.match(/Web\.1\S+/g)).toEqual(['Web.1.0.0.nupkg', 'Web.1.0.0.symbols.nupkg'])
+})

@@ -1,46 +1,60 @@
 import { basename } from 'node:path'
+import type { CommandContext } from '../../../cli/command-context.js'
 import type { FormatPublisher } from '../../../cli/format-commands.js'
 import { publishFiles } from '../../../cli/packages/publish-files.js'
 import { readVersionFile, type VersionFile } from '../../../cli/packages/version-file.js'
-import { MarketplaceError } from '../../../model/error.js'
-import { readNupkg } from '../archive/nupkg.js'
-import { NUPKG } from '../model/nuget-format.js'
+import { undefinedOn } from '../../../model/error.js'
+import type { PackageMetadata } from '../../../model/metadata.js'
+import { formatPackageId, type PackageId } from '../../../model/package-id.js'
+import { type InspectedNupkg, readNupkg } from '../archive/nupkg.js'
+import { ENDINGS, NUPKG } from '../model/nuget-format.js'
 
-const FOR_DEBUGGING = 'for debugging, use <DebugType>embedded</DebugType>'
+type PackageFile = VersionFile & InspectedNupkg
 
 export const NUGET_PUBLISHER: FormatPublisher = {
   async publish(context, paths, options) {
-    const symbols = paths.filter(isSymbolPackage)
-    const packages = paths.filter((path) => !isSymbolPackage(path))
-    if ('to' in options || !packages.every((path) => path.endsWith(NUPKG))) return false
-    if (packages.length === 0)
-      throw new MarketplaceError({
-        reason: 'INVALID_ARGUMENT',
-        field: 'PATH',
-        message: 'the registry takes no symbol packages',
-        help: FOR_DEBUGGING,
-      })
-    for (const path of symbols)
-      context.output.note(`warning: the symbol package ${basename(path)} is left out; ${FOR_DEBUGGING}`)
-    const files: VersionFile[] = []
-    for (const path of packages) files.push(await readPackage(path))
-    await publishFiles(context, files, options)
+    if ('to' in options || !paths.every((path) => ENDINGS.some((each) => path.endsWith(each)))) return false
+    const all: PackageFile[] = []
+    for (const path of paths) all.push(await readPackage(path))
+    const packages = all.filter(({ ending }) => ending === NUPKG)
+
+    // A node takes symbols only after their package. Rules for publishes evaluate each file, so they come with the metadata of that.
+    const symbols: VersionFile[] = []
+    for (const file of all.filter(({ ending }) => ending !== NUPKG)) {
+      if (file.warning !== undefined) context.output.note(`warning: ${file.name}: ${file.warning}`)
+      const { id } = file.metadata
+      let metadata = packages.find((each) => isSameId(each.metadata.id, id))?.metadata
+      if (metadata === undefined && options.dryRun !== true) {
+        await context.findKey(options.key, id)
+        metadata = await publishedMetadata(context, id)
+      }
+      symbols.push(metadata === undefined ? file : { ...file, metadata, readme: undefined })
+    }
+    await publishFiles(context, [...packages, ...symbols], options)
     return true
   },
 }
 
-/** One of the older kind has the id and the version of its package, so it would take the place of that. */
-function isSymbolPackage(path: string): boolean {
-  return path.endsWith('.snupkg') || path.endsWith(`.symbols${NUPKG}`)
+function isSameId(one: PackageId, other: PackageId): boolean {
+  return formatPackageId(one).toLowerCase() === formatPackageId(other).toLowerCase()
 }
 
-/** Its name here comes from its manifest, whatever the file is called. */
-async function readPackage(path: string): Promise<VersionFile> {
-  let name = basename(path)
-  const file = await readVersionFile(path, name, async (stored) => {
-    const inspected = await readNupkg(stored)
-    name = inspected.name
+async function publishedMetadata(
+  context: CommandContext,
+  id: PackageId,
+): Promise<PackageMetadata | undefined> {
+  const found = await context.withClient((client) =>
+    client.get(id).catch(undefinedOn('PACKAGE_NOT_FOUND', 'VERSION_NOT_FOUND')),
+  )
+  return found?.version.metadata
+}
+
+/** Its name here comes from its manifest. Only the ending of the path counts. */
+async function readPackage(path: string): Promise<PackageFile> {
+  let inspected: InspectedNupkg | undefined
+  const { content } = await readVersionFile(path, basename(path), async (stored) => {
+    inspected = await readNupkg(stored, basename(path))
     return inspected
   })
-  return { ...file, name }
+  return { ...(inspected as InspectedNupkg), content }
 }

@@ -1,5 +1,6 @@
 // The documents of protocol 3: https://learn.microsoft.com/nuget/api/overview. `base` is the address of the feed, up to `/v3`.
 import { type Document, renderedDocument } from '../../../gateway/document.js'
+import { unpackedText } from '../../../runtime/content/expansion.js'
 import type { CatalogEntry, DependencyGroup } from '../model/catalog-entry.js'
 import { isDependencyRange } from '../model/dependency-range.js'
 import { contentPath } from '../model/nuget-format.js'
@@ -10,6 +11,9 @@ export const JSON_TYPE = 'application/json; charset=utf-8'
 const PAGE_VERSIONS = 64
 /** Older clients tell an unlisted version by this time. */
 const UNLISTED_TIME = '1900-01-01T00:00:00Z'
+
+/** PSResourceGet gives up a version that has a dependency without a range. */
+export const ALL_VERSIONS = '(, )'
 
 /** An entry, with the hash of a hosted version. A cache behind this registry checks its download by that. */
 export interface ListedEntry extends CatalogEntry {
@@ -23,7 +27,8 @@ const RESOURCES: Readonly<Record<string, readonly string[]>> = {
     (each) => `RegistrationsBaseUrl${each}`,
   ),
   search: ['', '/3.0.0-beta', '/3.0.0-rc'].map((each) => `SearchQueryService${each}`),
-  package: ['PackagePublish/2.0.0'],
+  autocomplete: ['', '/3.0.0-beta', '/3.0.0-rc'].map((each) => `SearchAutocompleteService${each}`),
+  package: ['PackagePublish/2.0.0', 'SymbolPackagePublish/4.9.0'],
   'vulnerabilities/index.json': ['VulnerabilityInfo/6.7.0'],
 }
 
@@ -63,6 +68,17 @@ export function registrationDocument(base: string, id: string, entries: readonly
   return renderedDocument(JSON_TYPE, JSON.stringify({ '@id': url, count: pages.length, items: pages }))
 }
 
+/** Only a reader of content may call it. */
+export function parseRegistration(compressed: Uint8Array): {
+  readonly registration: object
+  readonly leaves: readonly Leaf[]
+} {
+  const registration: { readonly items: readonly { readonly items: readonly Leaf[] }[] } = JSON.parse(
+    unpackedText(compressed),
+  )
+  return { registration, leaves: registration.items.flatMap(({ items }) => items) }
+}
+
 export type Leaf = ReturnType<typeof leafOf>
 
 function leafOf(base: string, entry: ListedEntry) {
@@ -82,6 +98,7 @@ function leafOf(base: string, entry: ListedEntry) {
     projectUrl: entry.homepage,
     tags: entry.tags,
     dependencyGroups: entry.dependencyGroups.map(withReadableRanges),
+    vulnerabilities: entry.vulnerabilities,
     packageContent,
     ...(deprecated !== undefined && { deprecation: { reasons: ['Other'], message: deprecated } }),
     ...(sha256 !== undefined && {
@@ -98,10 +115,10 @@ function leafOf(base: string, entry: ListedEntry) {
   }
 }
 
-/** One range that a client cannot read makes it refuse all versions of the package. In a `.nuspec`, it takes such a range as absent. */
+/** One range that a client cannot read makes it refuse all versions of the package. In a `.nuspec`, it takes such a range as that of all versions. */
 function withReadableRanges(group: DependencyGroup): DependencyGroup {
   const dependencies = group.dependencies.map(({ id, range }) =>
-    range !== undefined && isDependencyRange(range) ? { id, range } : { id },
+    range !== undefined && isDependencyRange(range) ? { id, range } : { id, range: ALL_VERSIONS },
   )
   return { ...group, dependencies }
 }

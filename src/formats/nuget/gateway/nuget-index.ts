@@ -2,13 +2,15 @@ import { type Document, renderedDocument } from '../../../gateway/document.js'
 import type { UpstreamListingParts } from '../../../gateway/index-entries.js'
 import { indexEntries, parsedDocument } from '../../../gateway/index-entries.js'
 import type { Version } from '../../../model/version.js'
-import { countExpanded, defineDocumentReaders, unpackedText } from '../../../runtime/content/expansion.js'
+import { countExpanded, defineDocumentReaders } from '../../../runtime/content/expansion.js'
 import { readNuspec } from '../archive/nuspec.js'
-import type { CatalogEntry, NugetIndexMetadata } from '../model/catalog-entry.js'
+import type { CatalogEntry, NugetIndexMetadata, Vulnerability } from '../model/catalog-entry.js'
 import { cachedName } from '../model/nuget-format.js'
 import { NUGET_VERSIONS } from '../model/nuget-versions.js'
 import type { Leaf, ListedEntry } from './feed-documents.js'
-import { JSON_TYPE, registrationDocument, versionsDocument } from './feed-documents.js'
+import { JSON_TYPE, parseRegistration, registrationDocument, versionsDocument } from './feed-documents.js'
+import { renderODataEntry, renderODataFeed } from './odata-documents.js'
+import { selectODataEntries, selectODataIds } from './odata-entries.js'
 
 export const NUGET_INDEX_READERS = defineDocumentReaders({
   readNuspec,
@@ -17,6 +19,10 @@ export const NUGET_INDEX_READERS = defineDocumentReaders({
   findLeaf,
   versionsInRegistration,
   addVulnerabilities,
+  selectODataIds,
+  selectODataEntries,
+  renderODataFeed,
+  renderODataEntry,
 })
 
 /** A document, and how many versions it lists. */
@@ -63,16 +69,6 @@ function renderRegistration(
   return { ...registrationDocument(base, id, entries), versionCount: entries.length }
 }
 
-function parseRegistration(compressed: Uint8Array): {
-  readonly registration: object
-  readonly leaves: readonly Leaf[]
-} {
-  const registration: { readonly items: readonly { readonly items: readonly Leaf[] }[] } = JSON.parse(
-    unpackedText(compressed),
-  )
-  return { registration, leaves: registration.items.flatMap(({ items }) => items) }
-}
-
 /** @param version in lower case */
 function findLeaf(registration: Uint8Array, version: string): Leaf | undefined {
   return parseRegistration(registration).leaves.find(
@@ -80,26 +76,30 @@ function findLeaf(registration: Uint8Array, version: string): Leaf | undefined {
   )
 }
 
-function versionsInRegistration(registration: Uint8Array): string[] {
-  return parseRegistration(registration).leaves.map(({ catalogEntry }) => catalogEntry.version)
+function versionsInRegistration(registration: Uint8Array, which: 'all' | 'listed' = 'all'): string[] {
+  const entries = parseRegistration(registration).leaves.map(({ catalogEntry }) => catalogEntry)
+  return entries.filter(({ listed }) => listed || which === 'all').map(({ version }) => version)
 }
 
-/** An advisory as a registration names it, and the versions that it is about. */
-export interface Vulnerability {
-  readonly advisoryUrl: string
-  readonly severity: string
+/** An imported advisory, and the versions that it is about. */
+export interface ImportedVulnerability extends Vulnerability {
   readonly versions: readonly string[]
 }
 
-function addVulnerabilities(compressed: Uint8Array, all: readonly Vulnerability[]): Document {
-  const byVersion = new Map<string, object[]>()
+/** Those of the upstream stay. */
+function addVulnerabilities(compressed: Uint8Array, all: readonly ImportedVulnerability[]): Document {
+  const byVersion = new Map<string, Vulnerability[]>()
   for (const { versions, ...vulnerability } of all)
     for (const version of versions) {
       countExpanded(vulnerability.advisoryUrl.length)
       if (byVersion.get(version)?.push(vulnerability) === undefined) byVersion.set(version, [vulnerability])
     }
   const { registration, leaves } = parseRegistration(compressed)
-  for (const { catalogEntry } of leaves)
-    Object.assign(catalogEntry, { vulnerabilities: byVersion.get(catalogEntry.version) })
+  for (const { catalogEntry } of leaves) {
+    const imported = byVersion.get(catalogEntry.version)
+    if (imported === undefined) continue
+    const both = [...(catalogEntry.vulnerabilities ?? []), ...imported]
+    catalogEntry.vulnerabilities = [...new Map(both.map((each) => [each.advisoryUrl, each])).values()]
+  }
   return renderedDocument(JSON_TYPE, JSON.stringify(registration))
 }

@@ -10,15 +10,18 @@ import { refusalOf, setStatus, setStatusText } from '../../../gateway/refusal.js
 import { LIMITS } from '../../../model/limit.js'
 import type { Logger } from '../../../runtime/logger.js'
 import { NUGET } from '../model/nuget-format.js'
+import { NUGET_LAYOUT } from '../model/nuget-layout.js'
+import { odataRoutes } from './odata-routes.js'
 import { readRoutes } from './read-routes.js'
+import { setWarning } from './warning-header.js'
 import { writeRoutes } from './write-routes.js'
 
 const FEED = '/v3'
 /** Clients send a password only after a 401, and a restricted package answers 404. So this copy of the feed asks for one in every registry. */
 const LOGIN_FEED = '/login/v3'
 
-/** Proxies read the head of an answer into a buffer of 4 KiB. */
-const WARNING_LENGTH_MAX = 1_000
+/** The sources of protocol 2. PowerShell knows that protocol by the end of the address. */
+const V2_SOURCE = /^(\/nuget(?:\/login)?)\/api\/v2(\/[^?]*)?(\?.*)?$/s
 
 const PACKAGE_BODY: BodyRule = {
   ...PUBLISH,
@@ -37,6 +40,12 @@ function rowsOf(feed: string): Record<string, RouteRule> {
     [`GET ${feed}/content/:id/:version/:file`]: { ...PACKAGE_READ, ...challenge },
     [`GET ${feed}/registration/:id/:file`]: { ...PACKAGE_READ, ...challenge },
     [`GET ${feed}/search`]: { ...PACKAGE_READ, ...challenge },
+    [`GET ${feed}/autocomplete`]: { ...PACKAGE_READ, ...challenge },
+    [`GET ${feed}/symbols/*`]: { ...PACKAGE_READ, ...challenge },
+    // It names no package either.
+    [`GET ${feed}/odata`]: ANYONE,
+    [`GET ${feed}/odata/*`]: { ...PACKAGE_READ, ...challenge },
+    [`GET ${feed}/vulnerabilities/upstream.json`]: { ...READ, ...challenge },
     [`GET ${feed}/vulnerabilities/index.json`]: { ...READ, ...challenge },
     [`GET ${feed}/vulnerabilities/all.json`]: { ...READ, ...challenge },
     [`PUT ${feed}/package`]: { ...WRITE, body: PACKAGE_BODY },
@@ -45,12 +54,20 @@ function rowsOf(feed: string): Record<string, RouteRule> {
   }
 }
 
-/** A feed of protocol 3, for `dotnet`, NuGet and Visual Studio. */
+/** A feed of both protocols, and a symbol server. */
 export const NUGET_ROUTES: FormatRoutes = {
   rows: { ...rowsOf(FEED), ...rowsOf(LOGIN_FEED) },
   plugin: nugetRoutes,
+  rewriteUrl,
+}
+
+function rewriteUrl(url: string, method: string): string {
+  const [, root, rest = '/', query = ''] = V2_SOURCE.exec(url) ?? []
   // Clients add a slash to the address for pushes.
-  rewriteUrl: (url) => url.replace(/^(\/nuget\/(?:login\/)?v3\/package)\/(?=$|\?)/, '$1'),
+  if (root === undefined) return url.replace(/^(\/nuget\/(?:login\/)?v3\/package)\/(?=$|\?)/, '$1')
+  const path = rest.replace(/^\/+/, '/')
+  const routed = path === '/' && method !== 'PUT' ? '/odata' : NUGET_LAYOUT.route(path, method)
+  return root + FEED + routed + query
 }
 
 function nugetRoutes(parts: GatewayParts): FastifyPluginAsync {
@@ -61,13 +78,14 @@ function nugetRoutes(parts: GatewayParts): FastifyPluginAsync {
       const source = parts.url(`${NUGET.basePath}${FEED}/index.json`, request)
       throw notFound(
         `there is no ${request.method} here`,
-        `the source is ${source}. It has no protocol 2, and no symbols`,
+        `the source is ${source}, or ${parts.url(`${NUGET.basePath}/api/v2`, request)} for protocol 2`,
       )
     })
     for (const prefix of [FEED, LOGIN_FEED])
       app.register(
         async (feed) => {
           readRoutes(feed, parts, nuspecs)
+          odataRoutes(feed, parts, nuspecs)
           writeRoutes(feed, parts)
         },
         { prefix },
@@ -90,7 +108,6 @@ function refuse(error: unknown, request: FastifyRequest, reply: FastifyReply, lo
   setStatusText(reply, text)
   if (status === 401) reply.header('www-authenticate', 'Basic realm="ggen-market"')
   // A restore meets 401 and 404 also if all is well, and a warning can fail a build.
-  else if (status !== 404 || !isRead)
-    reply.header('x-nuget-warning', text.replace(/[^ -~]+/g, '?').slice(0, WARNING_LENGTH_MAX))
+  else if (status !== 404 || !isRead) setWarning(reply, text)
   return reply.type('text/plain; charset=utf-8').send(`${text}\n`)
 }

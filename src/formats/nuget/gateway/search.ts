@@ -4,7 +4,7 @@ import type { GatewayParts } from '../../../gateway/gateway.js'
 import { badRequest } from '../../../gateway/gateway-error.js'
 import { undefinedOn } from '../../../model/error.js'
 import { LIMITS } from '../../../model/limit.js'
-import type { PackageRef } from '../../../model/package-id.js'
+import { type PackageRef, parsePackageRef } from '../../../model/package-id.js'
 import { quoted } from '../../../model/quoted.js'
 import type { Version } from '../../../model/version.js'
 import { NUGET } from '../model/nuget-format.js'
@@ -13,49 +13,53 @@ import { registrationUrl } from './feed-documents.js'
 import { spelledId } from './hosted-package.js'
 
 const TAKE_DEFAULT = 20
-export const SEARCH_LIMITS = { takeMax: 1_000, skipMax: 20_000 } as const
+export const SEARCH_LIMITS = {
+  takeMax: 1_000,
+  skipMax: 20_000,
+  /** A search considers so many packages. */
+  candidatesMax: 21_000,
+  /** `totalHits` counts so many hits after the page for which a node must be asked, such as cached packages. */
+  countLookupsMax: 200,
+} as const
 
 export type SearchQuery = Partial<Record<'q' | 'skip' | 'take' | 'prerelease', string>>
 
-/** A hosted or a cached package that a search has found. */
-interface Hit {
+/** A hosted or a cached package that fits the text of a search. It may have no listed version. */
+export interface Candidate {
+  /** In lower case. */
   readonly id: string
-  /** The listed ones, the lowest first. */
-  readonly versions: readonly string[]
+  readonly isHosted: boolean
   readonly description: string | undefined
   readonly tags: readonly string[]
+  /** A version that is known to be listed. */
+  readonly listedVersion?: string | undefined
 }
 
-/**
- * Finds hosted packages, and after them cached ones. No upstream learns what somebody looks for.
- * @param base the address of the feed, up to `/v3`
- * @throws INVALID_ARGUMENT
- */
+export interface ListedVersions {
+  /** As its authors spell it, if it is hosted. */
+  readonly id: string
+  /** The lowest first. */
+  readonly versions: readonly string[]
+}
+
+interface HitPage {
+  readonly totalHits: number
+  readonly hits: readonly (Candidate & ListedVersions)[]
+}
+
+/** @param base the address of the feed, up to `/v3` @throws INVALID_ARGUMENT */
 export async function searchFeed(
   parts: GatewayParts,
   caller: GatewayCaller,
   base: string,
   query: SearchQuery,
 ): Promise<object> {
-  const skip = countIn(query, 'skip', 0, SEARCH_LIMITS.skipMax)
-  const take = countIn(query, 'take', TAKE_DEFAULT, SEARCH_LIMITS.takeMax)
   // Tools ask for one package as `packageid:NAME`.
   const exact = /^packageid:(\S+)$/i.exec(query.q?.trim() ?? '')?.[1]?.toLowerCase()
-  const text = exact ?? (query.q ?? '').replace(/\b(id|title|tags?|description):/gi, '')
-  const isWanted = (version: string) =>
-    query.prerelease?.toLowerCase() === 'true' || !NUGET_VERSIONS.isPrerelease(version as Version)
-
-  const hits: Hit[] = []
-  let hasMore = false
-  for await (const hit of hitsOf(parts, caller, text)) {
-    const versions = hit.versions.filter(isWanted)
-    if (versions.length === 0 || hit.id.toLowerCase() !== (exact ?? hit.id.toLowerCase())) continue
-    hasMore = hits.length === skip + take
-    if (hasMore) break
-    hits.push({ ...hit, versions })
-    if (exact !== undefined) break
-  }
-  const data = hits.slice(skip).map(({ id, versions, description = '', tags }) => ({
+  const found = await findCandidates(parts, caller, exact ?? query.q ?? '')
+  const candidates = found.filter(({ id }) => id === (exact ?? id))
+  const { totalHits, hits } = await pageOfHits(parts, caller, candidates, query)
+  const data = hits.map(({ id, versions, description = '', tags }) => ({
     id,
     version: versions.at(-1),
     description,
@@ -67,66 +71,134 @@ export async function searchFeed(
       downloads: 0,
     })),
   }))
-  // Only the hits up to this page were looked at.
-  return { totalHits: hits.length + Number(hasMore), data }
+  return { totalHits, data }
 }
 
-async function* hitsOf(parts: GatewayParts, caller: GatewayCaller, query: string): AsyncIterable<Hit> {
-  const { client } = caller
-  const demand = {
-    consistency: 'stale',
-    minIndex: parts.changes.index,
-    historyId: parts.changes.historyId,
-  } as const
-  const pageSize = LIMITS.pageEntriesDefault
+/** Completes the beginning of an id: https://learn.microsoft.com/nuget/api/search-autocomplete-service-resource. @throws INVALID_ARGUMENT */
+export async function completeId(
+  parts: GatewayParts,
+  caller: GatewayCaller,
+  query: SearchQuery,
+): Promise<object> {
+  const typed = (query.q ?? '').trim().toLowerCase()
+  // The search index does not complete a single letter.
+  const found = await findCandidates(parts, caller, typed.length > 1 ? typed : '')
+  const candidates = [
+    ...found.filter(({ id }) => id.startsWith(typed)),
+    ...found.filter(({ id }) => id.includes(typed) && !id.startsWith(typed)),
+  ]
+  const { totalHits, hits } = await pageOfHits(parts, caller, candidates, query)
+  return { totalHits, data: hits.map(({ id }) => id) }
+}
+
+export function isWanted(version: string, { prerelease }: SearchQuery): boolean {
+  return prerelease?.toLowerCase() === 'true' || !NUGET_VERSIONS.isPrerelease(version as Version)
+}
+
+/** PSResourceGet works out the number of pages from the first `totalHits`, and an import fails if that is too high. */
+async function pageOfHits(
+  parts: GatewayParts,
+  caller: GatewayCaller,
+  candidates: readonly Candidate[],
+  query: SearchQuery,
+): Promise<HitPage> {
+  const skip = countIn(query, 'skip', SEARCH_LIMITS.skipMax) ?? 0
+  const end = skip + (countIn(query, 'take', SEARCH_LIMITS.takeMax) ?? TAKE_DEFAULT)
+  const hits: (Candidate & ListedVersions)[] = []
+  let totalHits = 0
+  let countLookups = 0
+  for (const candidate of candidates) {
+    const isOnPage = totalHits >= skip && totalHits < end
+    if (!isOnPage && candidate.listedVersion !== undefined && isWanted(candidate.listedVersion, query)) {
+      totalHits++
+      continue
+    }
+    if (totalHits > end && countLookups++ >= SEARCH_LIMITS.countLookupsMax) continue
+    const listed = await listedVersions(parts, caller, candidate)
+    const versions = listed.versions.filter((each) => isWanted(each, query))
+    if (versions.length === 0) continue
+    if (isOnPage) hits.push({ ...candidate, id: listed.id, versions })
+    totalHits++
+  }
+  return { totalHits, hits }
+}
+
+/** Finds hosted packages, and after them cached ones. No upstream learns what somebody looks for. */
+export async function findCandidates(
+  { changes }: Pick<GatewayParts, 'changes'>,
+  { client }: GatewayCaller,
+  text: string,
+): Promise<Candidate[]> {
+  const query = text.replace(/\b(id|title|tags?|description):/gi, '')
+  const demand = { consistency: 'stale', minIndex: changes.index, historyId: changes.historyId } as const
+  const pageSize = LIMITS.pageEntriesMax
+  const byId = new Map<string, Candidate>()
+  const hasRoom = () => byId.size < SEARCH_LIMITS.candidatesMax
   let pageToken: string | undefined
   do {
-    const page = await client.search({
-      ...demand,
-      query,
-      filter: { formats: [NUGET.id] },
-      pageSize,
-      ...(pageToken && { pageToken }),
-    })
-    for (const { id, summary } of page.hits) {
-      const listed = await listedVersions(parts, caller, id).catch(undefinedOn('PACKAGE_NOT_FOUND'))
-      if (listed !== undefined) yield { ...listed, description: summary.description, tags: summary.keywords }
+    const filter = { formats: [NUGET.id] }
+    const page = await client.search({ ...demand, query, filter, pageSize, ...(pageToken && { pageToken }) })
+    for (const { summary } of page.hits) {
+      const id = NUGET.nativeName(summary.id)
+      const { description, keywords: tags } = summary
+      const listedVersion = summary.yanked ? undefined : summary.id.version
+      if (hasRoom()) byId.set(id, { id, isHosted: true, description, tags, listedVersion })
     }
     pageToken = page.nextPageToken
-  } while (pageToken !== undefined)
-  do {
-    const page = await client.upstreams.packages(
-      { query, pageSize: LIMITS.pageEntriesMax, pageToken },
-      demand,
-    )
-    for (const { protocol, name, description } of page.packages) {
-      if (protocol !== NUGET.id) continue
-      yield { id: name, versions: await cachedVersions(parts, caller, name), description, tags: [] }
-    }
+  } while (pageToken !== undefined && hasRoom())
+  while (hasRoom()) {
+    const page = await client.upstreams.packages({ query, pageSize, pageToken }, demand)
+    for (const { protocol, name: id, description } of page.packages)
+      if (protocol === NUGET.id && !byId.has(id) && hasRoom())
+        byId.set(id, { id, isHosted: false, description, tags: [] })
     pageToken = page.nextPageToken
-  } while (pageToken !== undefined)
+    if (pageToken === undefined) break
+  }
+  return [...byId.values()]
 }
 
-async function listedVersions(parts: GatewayParts, caller: GatewayCaller, { name }: PackageRef) {
-  const files = [...(await findOnlyFiles(parts, caller, { name })).item.byVersion.values()]
+/** Lists the versions that are neither unlisted nor held back. Of an upstream, it lists only cached ones, and asks nobody. */
+export async function listedVersions(
+  parts: GatewayParts,
+  caller: GatewayCaller,
+  { id, isHosted }: Candidate,
+): Promise<ListedVersions> {
+  const finding = isHosted
+    ? hostedVersions(parts, caller, parsePackageRef(NUGET.qualifiedName(id)))
+    : cachedVersions(parts, caller, id)
+  return (await finding.catch(undefinedOn('PACKAGE_NOT_FOUND'))) ?? { id, versions: [] }
+}
+
+async function hostedVersions(
+  parts: GatewayParts,
+  caller: GatewayCaller,
+  ref: PackageRef,
+): Promise<ListedVersions> {
+  const files = [...(await findOnlyFiles(parts, caller, ref)).item.byVersion.values()]
   return {
-    id: spelledId({ name }, files),
+    id: spelledId(ref, files),
     versions: files.filter(({ yanked }) => !yanked).map(({ version }) => version),
   }
 }
 
-/** Lists the cached versions that are neither unlisted nor held back, the lowest first. No upstream is asked. */
-async function cachedVersions({ changes }: GatewayParts, { client }: GatewayCaller, name: string) {
-  const query = { mayAsk: false, minIndex: changes.index }
-  const found = await client.upstreams.describe('nuget', name, query).catch(undefinedOn('PACKAGE_NOT_FOUND'))
-  return (found?.versions ?? [])
-    .filter(({ sizeBytes, hold }) => sizeBytes !== undefined && hold === undefined)
-    .map(({ version }) => version)
-    .toReversed()
+async function cachedVersions(
+  { changes }: GatewayParts,
+  { client }: GatewayCaller,
+  id: string,
+): Promise<ListedVersions> {
+  const found = await client.upstreams.describe('nuget', id, { mayAsk: false, minIndex: changes.index })
+  const cached = found.versions.filter(({ sizeBytes, hold }) => sizeBytes !== undefined && hold === undefined)
+  return { id, versions: cached.map(({ version }) => version).toReversed() }
 }
 
-function countIn(query: SearchQuery, name: 'skip' | 'take', usual: number, max: number): number {
-  const text = query[name] || String(usual)
+/** Reads a number of a query; undefined if it is absent. @throws INVALID_ARGUMENT */
+export function countIn<Name extends string>(
+  query: Partial<Record<Name, string>>,
+  name: Name,
+  max: number,
+): number | undefined {
+  const text = query[name]
+  if (!text) return undefined
   if (/^\d+$/.test(text) && Number(text) <= max) return Number(text)
   throw badRequest(`${name} is ${quoted(text)}`, `use a number from 0 to ${max}`, name)
 }

@@ -1,18 +1,45 @@
 // What `dotnet restore` audits a project with: https://learn.microsoft.com/nuget/api/vulnerability-info.
 
 import type { GatewayCaller } from '../../../gateway/callers.js'
-import type { Document } from '../../../gateway/document.js'
+import { type Document, makeDocument, textOf } from '../../../gateway/document.js'
 import type { GatewayParts } from '../../../gateway/gateway.js'
 import { SEVERITIES } from '../../../model/advisory.js'
 import { MarketplaceError, undefinedOn } from '../../../model/error.js'
+import { JSON_TYPE } from './feed-documents.js'
 import { NUGET_INDEX_READERS } from './nuget-index.js'
 
-/** Lists the one page with all advisories. It is empty if none were imported. @param base the address of the feed, up to `/v3` */
-export async function vulnerabilityIndex({ client }: GatewayCaller, base: string): Promise<object[]> {
-  const found = await client.advisories.find('NuGet', new Map()).catch(undefinedOn('ADVISORIES_MISSING'))
-  if (found === undefined) return []
-  const updated = new Date(found.importedAtMs).toISOString()
-  return [{ '@name': 'all', '@id': `${base}/vulnerabilities/all.json`, '@updated': updated }]
+/**
+ * Lists a page with the imported advisories, and one with those of the upstreams. An empty page is left out.
+ * @param base the address of the feed, up to `/v3`
+ */
+export async function vulnerabilityIndex(
+  caller: GatewayCaller,
+  base: string,
+  nowMs: number,
+): Promise<object[]> {
+  const [imported, upstream] = await Promise.all([
+    caller.client.advisories.find('NuGet', new Map()).catch(undefinedOn('ADVISORIES_MISSING')),
+    upstreamDocument(caller),
+  ])
+  const page = (name: string, updatedMs: number) => ({
+    '@name': name,
+    '@id': `${base}/vulnerabilities/${name}.json`,
+    '@updated': new Date(updatedMs).toISOString(),
+  })
+  return [
+    ...(imported === undefined ? [] : [page('all', imported.importedAtMs)]),
+    ...(upstream === undefined ? [] : [page('upstream', nowMs)]),
+  ]
+}
+
+/** Nodes of earlier releases pass none on. */
+function upstreamDocument({ client }: GatewayCaller): Promise<Uint8Array | undefined> {
+  return client.upstreams.advisories('nuget').catch(undefinedOn('UNSUPPORTED'))
+}
+
+export async function upstreamVulnerabilityPage(caller: GatewayCaller): Promise<Document> {
+  const compressed = await upstreamDocument(caller)
+  return makeDocument(JSON_TYPE, compressed === undefined ? '{}' : await textOf({ compressed }))
 }
 
 /** @throws ADVISORIES_MISSING */

@@ -1,13 +1,13 @@
 import type { FastifyInstance } from 'fastify'
-import { FILE_READERS } from '../../../archive/file-formats.js'
 import type { StreamedBody } from '../../../gateway/edge/streamed-body.js'
 import { receiveFile } from '../../../gateway/files/receive-file.js'
 import { readUploadForm } from '../../../gateway/files/upload-form.js'
 import type { GatewayParts } from '../../../gateway/gateway.js'
 import { badRequest } from '../../../gateway/gateway-error.js'
 import { refuseCrossOriginForm } from '../../../gateway/request-guard.js'
-import { packageKey } from '../../../model/package-id.js'
+import { addPushedFile } from './pushed-file.js'
 import { packageIn, versionIn } from './read-routes.js'
+import { setWarning } from './warning-header.js'
 
 /** Its one file is always called `package.nupkg`. */
 const FORM = { fields: [], tools: '`dotnet nuget push`' } as const
@@ -26,18 +26,8 @@ export function writeRoutes(app: FastifyInstance, parts: GatewayParts): void {
     if (fileName === undefined) throw badRequest('the form has no file', `push with ${FORM.tools}`)
     // Only the package says its id, so the node checks the right when it is added.
     await using file = await receiveFile(parts, request, { content, body })
-    const { name, metadata, readme, identity } = await parts.readContent(
-      parts.callerOf(request),
-      FILE_READERS.readNupkg,
-      file,
-    )
-    const { created, resembles } = await file.addTo({ metadata, readme }, { name, identity })
-    const [similar] = resembles
-    if (similar !== undefined)
-      reply.header(
-        'x-nuget-warning',
-        `the id is easily confused with ${packageKey(similar)}, a popular package of another owner`,
-      )
+    const { created, warnings } = await addPushedFile(parts, parts.callerOf(request), file)
+    for (const each of warnings) setWarning(reply, each)
     return reply.code(created ? 201 : 200).send()
   })
 

@@ -28,6 +28,14 @@ export interface CatalogEntry extends Description {
   readonly publishedAtMs?: number | undefined
   /** Why it is deprecated. */
   readonly deprecated?: string | undefined
+  readonly vulnerabilities?: readonly Vulnerability[] | undefined
+}
+
+/** An advisory as a registration names it. */
+export interface Vulnerability {
+  readonly advisoryUrl: string
+  /** From `0` for low to `3` for critical. */
+  readonly severity: string
 }
 
 /** Lists each dependency once, with the range of the last framework that has it. */

@@ -10,8 +10,15 @@ const ID_LENGTH_MAX = 100
 const ID = /^\w+(?:[.-]\w+)*$/
 
 export const NUPKG = '.nupkg'
+export const SNUPKG = '.snupkg'
+/** The older form of symbol packages has all files of its package too. */
+export const LEGACY_SYMBOLS = '.symbols.nupkg'
 
-/** Case does not count in an id, so names are in lower case. The one file of a version keeps the spelling: `Acme.Web.1.2.0.nupkg`. */
+/** How the names of the files of a version end. Its package always comes first. */
+export const ENDINGS = [NUPKG, SNUPKG, LEGACY_SYMBOLS] as const
+export type Ending = (typeof ENDINGS)[number]
+
+/** Case does not count in an id, so names are in lower case. The files of a version keep the spelling: `Acme.Web.1.2.0.nupkg`. */
 export const NUGET = defineFileFormat({
   id: 'nuget',
   sinceClusterVersion: 5,
@@ -37,7 +44,8 @@ export const NUGET = defineFileFormat({
     },
     and: ',',
   },
-  downloadPath: (name, version) => `/v3/content/${contentPath(name, version)}`,
+  downloadPath: (name, version, file) =>
+    `/v3/content/${contentPath(name, version, endingOf(file, name, version))}`,
   upstreamNames: /^[a-z0-9_]+([.-][a-z0-9_]+)*$/,
   // A token with a blank has its scheme already. Feeds take a token as the password of any user.
   authorization: (token) => (token.includes(' ') ? token : `Basic ${btoa(`token:${token}`)}`),
@@ -57,8 +65,13 @@ export function isPackageId(text: string): boolean {
 }
 
 /** Returns the path of a package below a `PackageBaseAddress`. @param version in normal form */
-export function contentPath(id: string, version: string): string {
-  return `${id}/${version}/${id}.${version}${NUPKG}`.toLowerCase()
+export function contentPath(id: string, version: string, ending: Ending = NUPKG): string {
+  return `${id}/${version}/${id}.${version}${ending}`.toLowerCase()
+}
+
+/** Says which file of a version has a name; undefined if none. A version can itself end with `.symbols`. */
+export function endingOf(file: string, id: string, version: string): Ending | undefined {
+  return ENDINGS.find((each) => file.toLowerCase() === `${id}.${version}${each}`.toLowerCase())
 }
 
 /** Returns the name under which the cache holds a version. @param version in normal form */

@@ -25,6 +25,7 @@ export interface Resources {
   readonly registrations: string
   readonly content: string | undefined
   readonly search: string | undefined
+  readonly vulnerabilities?: string | undefined
 }
 
 export const FEED_READERS = defineDocumentReaders({ readServiceIndex })
@@ -56,7 +57,12 @@ function readServiceIndex(body: Uint8Array): Resources {
       .flatMap((each) => addressIn(each, '@id')?.replace(/(?<!\/)\/+$/, '') ?? [])[0]
   const registrations = addressOf(REGISTRATIONS)
   if (registrations === undefined) throw new Error('its service index names no registrations')
-  return { registrations, content: addressOf(['PackageBaseAddress/3.0.0']), search: addressOf(SEARCH) }
+  return {
+    registrations,
+    content: addressOf(['PackageBaseAddress/3.0.0']),
+    search: addressOf(SEARCH),
+    vulnerabilities: addressOf(['VulnerabilityInfo/6.7.0']),
+  }
 }
 
 /** @returns undefined if the feed has nothing there @throws UPSTREAM_FAILED */

@@ -9,6 +9,7 @@ import { downloadProblem, readNupkg } from '../archive/nupkg.js'
 import { requirementsOf } from '../model/catalog-entry.js'
 import { FEED_READERS, resourcesOf } from './feed.js'
 import { fetchRegistration, REGISTRATION_READERS, type RemoteEntry } from './registration.js'
+import { fetchVulnerabilities, VULNERABILITIES, VULNERABILITY_READERS } from './vulnerability-pages.js'
 
 /** A registration names a license only if it is an expression. Many packages have it as a file. */
 async function inspectCachedNupkg(file: StoredFile, manifest: string): Promise<Inspection> {
@@ -29,13 +30,16 @@ async function inspectCachedNupkg(file: StoredFile, manifest: string): Promise<I
 export const NUGET_UPSTREAM_READERS = {
   ...FEED_READERS,
   ...REGISTRATION_READERS,
+  ...VULNERABILITY_READERS,
   ...defineDocumentReaders({ findNugetSource, mergeRegistrations }),
   ...defineReaders({ inspectCachedNupkg }),
 }
 
 /** The address of an upstream is that of its service index. The document of a package is its registration, with all pages. */
 export const NUGET_ADAPTER: UpstreamAdapter = {
-  list: fetchRegistration,
+  list: (name, requests) =>
+    name === VULNERABILITIES ? fetchVulnerabilities(requests) : fetchRegistration(name, requests),
+  advisories: { listedAs: VULNERABILITIES, merge: VULNERABILITY_READERS.mergeVulnerabilities },
   sourceOf: (document, file, { read }) => read(NUGET_UPSTREAM_READERS.findNugetSource, document, file),
   merge: NUGET_UPSTREAM_READERS.mergeRegistrations,
   entryOf: ({ manifest }) => ({ hash: (JSON.parse(manifest) as RemoteEntry).integrity }),

@@ -20,6 +20,7 @@ import {
   resourcesOf,
   tablesOf,
 } from './feed.js'
+import { vulnerabilitiesIn } from './vulnerability-pages.js'
 
 /** A page has 64 versions at most feeds. */
 export const PAGES_MAX = 400
@@ -34,7 +35,7 @@ export const REGISTRATION_LIMITS = {
   baseBytes: 8 * 1024 * 1024,
   expansionMax: 200,
   bytesMax: 256 * 1024 * 1024,
-  /** Versions with their dependencies, frameworks and tags. */
+  /** Versions with their dependencies, frameworks, tags and advisories. */
   listEntriesMax: 1_000_000,
   /** The description, the authors and the tags of a version are each cut at this length. */
   textLengthMax: 4_000,
@@ -177,8 +178,9 @@ function offeredBy({
   }
 }
 
-function listEntriesOf({ tags = [], dependencyGroups }: RemoteEntry): number {
-  return dependencyGroups.reduce((sum, { dependencies }) => sum + 1 + dependencies.length, 1 + tags.length)
+function listEntriesOf({ tags = [], vulnerabilities = [], dependencyGroups }: RemoteEntry): number {
+  const own = 1 + tags.length + vulnerabilities.length
+  return dependencyGroups.reduce((sum, { dependencies }) => sum + 1 + dependencies.length, own)
 }
 
 /** Takes only the fields that it knows, so that no address of the feed reaches a client. */
@@ -206,6 +208,7 @@ function entryIn(leaf: Table, id: string, { content, registrations }: Resources)
       entryOf(entry, 'listed') !== false && !(published < 0 && new Date(published).getUTCFullYear() > 1800),
     publishedAtMs: [published, changed].find((ms) => ms > EARLIEST_MS),
     deprecated: deprecation && deprecationText(deprecation),
+    vulnerabilities: vulnerabilitiesIn(entry),
     description: textOf(entry, 'description')?.slice(0, textLengthMax),
     authors: textsOf(entry, 'authors').join(', ').slice(0, textLengthMax) || undefined,
     license: textOf(entry, 'licenseExpression') ?? licenseAt(textOf(entry, 'licenseUrl')),

@@ -1,5 +1,7 @@
+import { fileKeysAt } from '../../../../src/formats/nuget/model/symbol-keys.js'
+import { portablePdbOf, snupkgOf, symbolPathOf } from '../../../integration/pdb-fixture.js'
 import { MIT_ELEMENT, MIT_TEXT, nupkgOf } from '../../../integration/zip-fixtures.js'
-import { type Generators, within } from '../filler.js'
+import { type Filler, type Generators, within } from '../filler.js'
 import { ZIP_FILES } from './archive.js'
 import { XML_NODES } from './syntax.js'
 
@@ -22,6 +24,48 @@ export const NUSPEC_ELEMENTS: Generators<string> = {
 }
 
 const NAMED_FILES = '<license type="file">LICENSE</license><readme>LICENSE</readme>'
+
+const PDB = portablePdbOf('')
+
+/** The key of the last PDB in each of {@link SNUPKGS}. */
+export const PDB_KEY = fileKeysAt(symbolPathOf('web.pdb', PDB))[0] as string
+
+/** Each of its streams has a name that fills a header. */
+function withManyStreams(fill: Filler): Buffer {
+  const pdb = Buffer.concat([PDB.subarray(0, 32), Buffer.from(fill.repeat('a'))])
+  pdb.writeUInt16LE(0xffff, 30)
+  return pdb
+}
+
+const PDB_FILES: Generators<Record<string, Uint8Array>> = {
+  'length: a PDB': (fill) => ({ 'a/web.pdb': portablePdbOf(fill.repeat('a')) }),
+  'width: streams': (fill) => ({ 'a/web.pdb': withManyStreams(fill) }),
+  'repetition: PDBs of one name': (fill) =>
+    Object.fromEntries(
+      fill
+        .list((name) => name, 200)
+        .map((name, at) => [`${name}/web.${at < 400 ? 'pdb' : 'dll'}`, portablePdbOf(name)]),
+    ),
+}
+
+export const SNUPKGS: Generators<Buffer> = within('a snupkg', PDB_FILES, (files) =>
+  snupkgOf('Web', '1.0.0', { ...files, 'web.pdb': PDB }),
+)
+
+const ADVISORY = { severity: 1, url: 'https://advisories.example/1', versions: '[1.0, 2.0)' }
+
+export const VULNERABILITY_INDEXES: Generators<object[]> = {
+  'length: an address': (fill) => [{ '@id': `https://feed.example/${fill.repeat('a/')}` }],
+  'width: fields': (fill) => [{ ...fill.table(1), '@id': 'https://feed.example/a' }],
+}
+
+export const VULNERABILITY_PAGES: Generators<object> = {
+  'width: packages': (fill) => Object.fromEntries(fill.list((name) => [name, [ADVISORY]])),
+  'repetition: advisories': (fill) => ({ web: fill.list(() => ADVISORY) }),
+  'length: a range': (fill) => ({ web: [ADVISORY, { ...ADVISORY, versions: `[${fill.repeat('1.')}*` }] }),
+}
+
+export const NUGET_IDS: Generators<string[]> = { 'width: ids': (fill) => fill.list((name) => name) }
 
 export const NUPKGS: Generators<Buffer> = {
   ...within('a nuspec', NUSPEC_ELEMENTS, (text) => nupkgOf('Web', '1.0.0', MIT_ELEMENT + text)),
