@@ -126,6 +126,23 @@ test('a checksum counts also if it is labelled as a web page', async () => {
   expect(await get('org:labelled:1', '.jar')).toMatch(/^502/)
 })
 
+test.each([
+  ['plain', '.jar', '<!DOCTYPE html><title>Sign in</title>'],
+  ['licensed', '.pom', '<?xml version="1.0"?>\n<!-- All rights reserved -->\n<HTML lang="en">Sign in</HTML>'],
+])('a web page without its type is not cached, so the file can follow: %s', async (name, ending, page) => {
+  const id = `org:${name}:1`
+  stock('a', id, ending, page, page)
+  expect(await get(id, ending)).toMatch(/^503 .*a web page/)
+  const right = '<!-- a --><project><!-- b --><html></html></project>'
+  stock('a', id, ending, right, 'none')
+  expect(await get(id, ending)).toBe(`200 ${right}`)
+})
+
+test('a file that is named as a web page may be one', async () => {
+  stock('a', 'org:report:1', '.html', '<html>Report</html>', 'none')
+  expect(await get('org:report:1', '.html')).toBe('200 <html>Report</html>')
+})
+
 test('a 404 names the upstream that has asked for a login', async () => {
   expect(await get('org:none:1', '.pom')).toMatch(/^404 .*b answers 401.*--token-file/)
 })

@@ -12,7 +12,7 @@ import type { UpstreamEntry } from '../../upstream/upstream-document.js'
 import { UpstreamFailure } from '../../upstream/upstream-failure.js'
 import type { RegistryContext } from '../context.js'
 import { recordMismatch, WrongChecksum, withOverride } from './checksum-override.js'
-import { isAnyFile, remoteFile, withinBlobLimit } from './remote-file.js'
+import { isAnyFile, remoteFile, withinBlobLimit, withoutWebPage } from './remote-file.js'
 import type { FetchJob } from './upstream-fetches.js'
 
 /** Of what is kept beside an archive. It is part of the log. */
@@ -70,7 +70,9 @@ export function packageJob(
       const hidesSize = hasWeakHash && !isAnyFile(id)
       try {
         return await download(source.mayOverrideHash ? withOverride(file, pinned) : file, (opened) => {
-          const body = file.hash ? opened.body : withSize(opened.body, source.sizeBytes, file, isAnyFile(id))
+          const body = file.hash
+            ? opened.body
+            : withSize(withoutWebPage(opened.body, id, file), source.sizeBytes, file, isAnyFile(id))
           return take({ ...checked({ ...opened, body }), hidesSize })
         })
       } catch (error) {

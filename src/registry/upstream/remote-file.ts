@@ -10,6 +10,12 @@ import type { Source } from '../../upstream/upstream-document.js'
 import { UpstreamFailure, unexpectedStatus } from '../../upstream/upstream-failure.js'
 import type { RegistryContext } from '../context.js'
 
+/** Of the beginning of a file, in which a web page shows. It may have a license before it. */
+const HEAD_BYTES_MAX = 4 * 1024
+/** In Latin-1: a byte order mark, blanks, declarations and comments, and then HTML. */
+const WEB_PAGE = /^(?:\xef\xbb\xbf)?(?:\s|<\?[^>]*>|<!--(?:(?!-->).)*-->)*<(?:!doctype\s+)?html[\s>]/is
+const IS_WEB_PAGE = 'it answers with a web page'
+
 /** @throws UPSTREAM_FAILED if the format needs a hash, and the upstream names none */
 export async function remoteFile(
   upstreamClient: RegistryContext['upstreamClient'],
@@ -38,7 +44,7 @@ export async function remoteFile(
           status === 200 &&
           /^text\/html/.test(String(response.headers['content-type']))
         )
-          throw unusable('it answers with a web page')
+          throw unusable(IS_WEB_PAGE)
         return response.detach()
       })
     },
@@ -58,6 +64,26 @@ export function isAnyFile({ protocol }: Pick<UpstreamVersionId, 'protocol'>): bo
 /** Whether a path has the ending of a web page, or none. */
 function mayBeWebPage(path: string): boolean {
   return /\.x?html?$|\/[^/.]*$/i.test(path)
+}
+
+/**
+ * Checks the content of a package's file that has no hash, since a server may take the type of an error page from the path.
+ * @throws UPSTREAM_FAILED if it is a web page, and is not named as one
+ */
+export async function* withoutWebPage(
+  source: AsyncIterable<Uint8Array>,
+  id: UpstreamVersionId,
+  { unusable }: RemoteFile,
+): AsyncIterable<Uint8Array> {
+  if (isAnyFile(id) || /\.x?html?$/i.test(id.version)) return yield* source
+  let head = ''
+  for await (const chunk of source) {
+    if (head.length < HEAD_BYTES_MAX) {
+      head += Buffer.from(chunk.subarray(0, HEAD_BYTES_MAX - head.length)).toString('latin1')
+      if (WEB_PAGE.test(head)) throw unusable(IS_WEB_PAGE)
+    }
+    yield chunk
+  }
 }
 
 export async function* withinBlobLimit(source: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
