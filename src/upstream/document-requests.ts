@@ -2,8 +2,10 @@ import { FORMATS } from '../model/format.js'
 import type { Clock } from '../runtime/clock.js'
 import type { ContentPool, ContentReader } from '../runtime/content/content-reader.js'
 import { upstreamSender } from '../runtime/content/content-reader.js'
+import { decoded, isEncoded } from './download.js'
 import type { ReachedUpstream, UpstreamClient, UpstreamRequest, UpstreamResponse } from './upstream-client.js'
 import type { ReadDocument } from './upstream-document.js'
+import { UpstreamFailure } from './upstream-failure.js'
 
 /** How an adapter asks one registry, and reads its answers. */
 export interface DocumentRequests {
@@ -90,19 +92,28 @@ export function requestsTo(
     previous,
     settings,
     get(path, headers, read, isAbsent = saysAbsent) {
-      return client.get(
-        upstream,
-        { url: addressAt(upstream, path), headers, ...limits },
-        async (response) => {
-          if (!(await isAbsent(response, requests))) return read(response)
-          onAbsent?.(response.status)
-          return undefined
-        },
-      )
+      return client.get(upstream, { url: addressAt(upstream, path), headers, ...limits }, async (sent) => {
+        const response = asRequested(upstream, headers, sent)
+        if (!(await isAbsent(response, requests))) return read(response)
+        onAbsent?.(response.status)
+        return undefined
+      })
     },
     read: (reader, ...input) => content.run(upstreamSender(upstream.upstream), reader, ...input),
   }
   return requests
+}
+
+/** An object store sends what was uploaded with gzip in that form, also for a request that takes no encoding. */
+function asRequested(
+  upstream: ReachedUpstream,
+  asked: UpstreamRequest['headers'],
+  response: UpstreamResponse,
+): UpstreamResponse {
+  const takesPlainWhole = asked?.['accept-encoding'] === 'identity' && asked.range === undefined
+  if (!takesPlainWhole || !isEncoded(response)) return response
+  const { 'content-encoding': _encoding, 'content-length': _length, ...headers } = response.headers
+  return { ...response, headers, body: decoded(response.body, (why) => new UpstreamFailure(upstream, why)) }
 }
 
 /** Returns the address that `DocumentRequests.get` asks for. */

@@ -51,7 +51,7 @@ export async function download<T>(file: RemoteFile, take: (download: Download) =
     try {
       isEncoded = transfer.isEncoded
       const isDecoded = isEncoded && decodesGzip
-      const notGzip = () => wrong(file.unusable('its answer is marked as gzip, and is something else'))
+      const notGzip = (why: string) => wrong(file.unusable(why))
       const bytes = isDecoded ? decoded(transfer.body(), notGzip) : transfer.body()
       const body = file.hash ? withHash(bytes, file.hash, (found) => wrong(file.mismatch(found))) : bytes
       return await take({ sizeBytes: isDecoded ? undefined : transfer.sizeBytes, body })
@@ -69,11 +69,17 @@ export async function download<T>(file: RemoteFile, take: (download: Download) =
   }
 }
 
-async function* decoded(body: AsyncIterable<Uint8Array>, notGzip: () => Error): AsyncIterable<Uint8Array> {
+/** Unpacks the body of an answer that is marked as gzip. @param unusable returns the error for one that is not */
+export async function* decoded(
+  body: AsyncIterable<Uint8Array>,
+  unusable: (why: string) => Error,
+): AsyncIterable<Uint8Array> {
   try {
     yield* gunzipped(body)
   } catch (error) {
-    throw error instanceof MarketplaceError ? error : notGzip()
+    throw error instanceof MarketplaceError
+      ? error
+      : unusable('its answer is marked as gzip, and is something else')
   }
 }
 

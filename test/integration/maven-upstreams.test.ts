@@ -2,6 +2,7 @@
 import { hash } from 'node:crypto'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { gzipSync } from 'node:zlib'
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
 import { UPSTREAM_LIMITS } from '../../src/upstream/upstream-client.js'
 import { DOCUMENT_LIMITS } from '../../src/upstream/upstream-documents.js'
@@ -22,6 +23,8 @@ const server = createServer(({ url = '' }, response) => {
   if (/labelled.*sha1$/.test(url)) response.setHeader('content-type', 'text/html')
   if (failing.has(upstream)) response.writeHead(503).end()
   else if (body === undefined) response.writeHead(upstream === 'b' ? 401 : 404).end()
+  else if (url.includes('/compressed/'))
+    response.writeHead(200, { 'content-encoding': 'gzip' }).end(body === 'no gzip' ? body : gzipSync(body))
   else response.writeHead(200, { 'last-modified': MODIFIED, 'content-length': body.length }).end(body)
 })
 
@@ -145,6 +148,23 @@ test('a file that is named as a web page may be one', async () => {
 
 test('a 404 names the upstream that has asked for a login', async () => {
   expect(await get('org:none:1', '.pom')).toMatch(/^404 .*b answers 401.*--token-file/)
+})
+
+test('metadata and checksums count if an upstream compresses them unasked', async () => {
+  list('a', 'org/compressed', '1', '2')
+  expect(await listed('org/compressed')).toBe('2 1 2')
+  stock('a', 'org:compressed:1', '.jar', 'right')
+  stock('a', 'org:compressed:2', '.jar', 'wrong', '0'.repeat(40))
+  expect(await get('org:compressed:1', '.jar')).toBe('200 right')
+  expect(await get('org:compressed:2', '.jar')).toMatch(/^502/)
+})
+
+test.each([
+  ['damaged', 'no gzip', /^503 .*is something else/],
+  ['large', ' '.repeat(17 * 1024 * 1024), /^503 .*more than 16777216 bytes/],
+])('compressed metadata that is %s fails', async (name, body, refusal) => {
+  files.set(`/a/compressed/${name}/maven-metadata.xml`, body)
+  expect(await site.said(`/maven/compressed/${name}/maven-metadata.xml`)).toMatch(refusal)
 })
 
 test('an empty file is cached, and a file keeps the time of its upstream', async () => {
