@@ -294,6 +294,23 @@ describe('cached', () => {
     expect(await status(`${path}/@v/${commit}.zip`)).toBe(200)
   })
 
+  test('a branch with the name of a version does not take the place of its later tag', async () => {
+    const path = 'public.example/branched'
+    const Version = 'v1.1.1-0.20250101120000-123456abcdef'
+    files.set(`${path}/@v/v1.2.0.info`, JSON.stringify({ Version }))
+    expect(await status(`${path}/@v/v1.2.0.info`)).toBe(404)
+    offer(path, 'v1.2.0')
+    expect(await get(`${path}/@v/v1.2.0.info`)).toContain('"v1.2.0"')
+  })
+
+  test('a version that the path cannot have is a query, and its answer can change', async () => {
+    const file = 'public.example/major/@v/v2.0.0.info'
+    for (const Version of ['v0.0.0-20250101120000-123456abcdef', 'v2.0.0+incompatible']) {
+      files.set(file, JSON.stringify({ Version }))
+      expect(await get(file)).toContain(Version)
+    }
+  })
+
   test('in an outage, a folder of a cached module is missing, and another module fails', async () => {
     const path = 'public.example/outage'
     offer(path, 'v1.0.0', 'v1.1.0')

@@ -9,7 +9,7 @@ import type { UpstreamVersion } from '../../../model/upstream-description.js'
 import { SHADOWED } from '../../../model/upstream-package.js'
 import type { Version } from '../../../model/version.js'
 import { fileName, LATEST, type ResolvedQuery, splitFile } from '../model/go-format.js'
-import { latestAmong } from '../model/go-versions.js'
+import { latestAmong, majorProblem } from '../model/go-versions.js'
 import { GO_INDEX_READERS, hostedVersionsOf } from './go-index.js'
 import { type Content, infoOf, type Made, type Module } from './module.js'
 
@@ -70,6 +70,11 @@ export class UpstreamModule implements Module {
         // `go build` fetches a version without its `.info`, and `go mod download` fails without one.
         const cached = await cachedVersions(this.parts, this.#id.name, this.caller)
         if (cached.some((each) => each.version === version)) return infoOf(version)
+        // For Go, a version that the path cannot have is a query, such as the name of a branch.
+        const isQuery = majorProblem(this.#id.name, version) !== undefined
+        const resolving = isQuery && !hasReason(error, 'UPSTREAM_FAILED') ? this.resolve(version) : undefined
+        const resolved = await resolving?.catch(undefinedOn('PACKAGE_NOT_FOUND'))
+        if (resolved !== undefined) return resolved
       }
       throw namingVersion(error, this.#id.name, version)
     }

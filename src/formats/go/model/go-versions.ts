@@ -7,7 +7,8 @@ import { SEMVER, splitVersion, type Version, type VersionScheme } from '../../..
 import { majorOfPath } from './module-path.js'
 
 const VERSION_LENGTH_MAX = 128
-const INCOMPATIBLE = '+incompatible'
+/** Ends a version from v2 on of a module without a `go.mod`. */
+export const INCOMPATIBLE = '+incompatible'
 const PSEUDO_VERSION = /^v\d+\.(0\.0-|\d+\.\d+-([^+]*\.)?0\.)\d{14}-[A-Za-z0-9]+(\+incompatible)?$/
 
 /** Whether a text is a version as `go.sum` has it. Others, such as `v1.2` or a branch, are queries. */

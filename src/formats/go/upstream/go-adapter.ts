@@ -28,7 +28,7 @@ import {
   tileOfVersion,
 } from '../model/checksum-database.js'
 import { type FileKind, fileName, LATEST, type ResolvedQuery, splitFile } from '../model/go-format.js'
-import { isCanonical } from '../model/go-versions.js'
+import { INCOMPATIBLE, isCanonical } from '../model/go-versions.js'
 import { escaped } from '../model/module-path.js'
 import { inspectCachedModule, namesModule } from './go-contents.js'
 import { mergeGoLists, NO_FILE, readGoList } from './go-list.js'
@@ -125,6 +125,7 @@ async function lookUpFile(
   const small = kind === 'zip' ? undefined : await fetchSmallFile(module, version, kind, requests)
   const { headers } = (kind === 'zip' ? await headersOfFile(requests, path, isAbsent) : small) ?? {}
   if (headers === undefined) return undefined
+  if (kind === 'info' && small !== undefined && !isInfoOf(version, small.bytes)) return undefined
   const sha256 = (kind === 'zip' && /^[0-9a-f]{64}$/.exec(String(headers['x-checksum-sha256']))?.[0]) || ''
   const remote: RemoteFile = { path, sha256 }
   return {
@@ -199,7 +200,16 @@ function isWebPage(bytes: Buffer): boolean {
 const INFO_BYTES_MAX = 64 * 1024
 
 function isInfo(bytes: Buffer): boolean {
+  return isCanonical(versionInInfo(bytes))
+}
+
+/** A proxy may answer with the last commit of a branch that has the name of the version. That must not be cached, because the tag can follow. */
+function isInfoOf(version: string, bytes: Buffer): boolean {
+  return [version, version + INCOMPATIBLE].includes(versionInInfo(bytes))
+}
+
+function versionInInfo(bytes: Buffer): string {
   const info =
     bytes.length <= INFO_BYTES_MAX ? asTable(quietly(() => JSON.parse(bytes.toString()))) : undefined
-  return isCanonical(textOf(info, 'Version') ?? '')
+  return textOf(info, 'Version') ?? ''
 }
