@@ -18,7 +18,7 @@ Register-PSResourceRepository three "$Url/nuget/v3/index.json" -Trusted
 foreach ($name in 'Acme.Base', 'Acme.Shell') {
   $null = New-Item -ItemType Directory "modules/$name"
   $required = @(if ($name -eq 'Acme.Shell') { 'Acme.Base' })
-  New-ModuleManifest "modules/$name/$name.psd1" -ModuleVersion 1.2.0 -Description Shell -RequiredModules $required -Tags wombat
+  New-ModuleManifest "modules/$name/$name.psd1" -ModuleVersion 1.2.0 -Description Shell -RequiredModules $required -Tags wombat, shell
   Publish-PSResource -Path "modules/$name" -Repository two -ApiKey $token @login
 }
 foreach ($source in 'two', 'three') {
@@ -37,6 +37,8 @@ Save-Module Acme.Shell -Repository old -Path old @login
 export async function publishAndSaveModules(registry, user) {
   user.put({ 'modules.ps1': SCRIPT })
   Object.assign(user.env, { POWERSHELL_TELEMETRY_OPTOUT: '1', POWERSHELL_UPDATECHECK: 'Off' })
+  // PowerShellGet does not load without the texts of a language.
+  Object.assign(user.env, { DOTNET_SYSTEM_GLOBALIZATION_INVARIANT: '0', LANG: 'en_US.UTF-8' })
   const printed = await user.run(
     PROGRAM,
     '-NonInteractive',
