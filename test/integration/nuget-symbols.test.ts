@@ -163,7 +163,7 @@ test('symbols go with the access to their version, and with its takedown', async
   const { token: member, keyId } = await site.command('token create member')
   expect([await download(build.path, member), await download(build.path, outsider)]).toEqual([build.pdb, 404])
   await site.command(`token revoke ${keyId}`)
-  expect(await download(build.path, member)).toBe(401)
+  expect(await download(build.path, member)).toBe(403)
 
   expect(await download(build.path)).toEqual(build.pdb)
   await site.command('takedown nuget:secret.lib@1.0.0 --reason leak --yes')
