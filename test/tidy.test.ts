@@ -146,6 +146,7 @@ const WAITING_FILES = [
   'state/access/stored-access.ts',
   'state/image/stored-images.ts',
   'state/package/dependents.ts',
+  'state/package/file-keys.ts',
   'state/blob/blob-users.ts',
   'state/blob/shared-garbage.ts',
   'state/policy/advisories.ts',
