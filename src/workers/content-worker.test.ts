@@ -62,9 +62,9 @@ const INPUTS: { [Name in keyof typeof READERS]: Parameters<(typeof READERS)[Name
   importPathsIn: [fileInMemory(moduleZipOf('example.com/web', 'v1.0.0', NOISE))],
   readNupkg: [nupkg],
   nuspecIn: [nupkg],
-  outlineOf: [nupkg],
+  outlineOf: [fileInMemory(nupkgOf('Web', '1.0.0', '', NOISE))],
   pdbIn: [
-    fileInMemory(snupkgOf('Web', '1.0', { 'web.pdb': windowsPdb() })),
+    fileInMemory(snupkgOf('Web', '1.0', { ...NOISE, 'web.pdb': windowsPdb() })),
     `pdb:web.pdb/${WINDOWS_SIGNATURE}`,
   ],
   describeArchive: [tarball, sha256, 'npm'],
