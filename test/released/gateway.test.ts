@@ -26,3 +26,20 @@ test('a large archive is published, although the node needs its hash first', asy
     await nodes.close()
   }
 })
+
+test.each([
+  ['bffbdba', false],
+  [undefined, true],
+])('before a node of %s, the NuGet feed offers to take symbols: %s', async (commit, isOffered) => {
+  const nodes = await ProcessCluster.make(1)
+  try {
+    nodes.program = commit && releaseOf(commit)
+    await nodes.start()
+    await using gateway = await startGateway(nodes.endpoints, new LogLines())
+    const index = await (await fetch(`${gateway.publicUrl}/nuget/v3/index.json`)).text()
+    expect(index).toContain('"PackagePublish/2.0.0"')
+    expect(index.includes('SymbolPackagePublish')).toBe(isOffered)
+  } finally {
+    await nodes.close()
+  }
+})

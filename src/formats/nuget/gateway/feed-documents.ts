@@ -20,6 +20,8 @@ export interface ListedEntry extends CatalogEntry {
   readonly sha256?: string | undefined
 }
 
+const SYMBOL_PUBLISH = 'SymbolPackagePublish/4.9.0'
+
 /** The resources of the feed, by their paths, with the names that clients of each age look for. */
 const RESOURCES: Readonly<Record<string, readonly string[]>> = {
   'content/': ['PackageBaseAddress/3.0.0'],
@@ -28,13 +30,15 @@ const RESOURCES: Readonly<Record<string, readonly string[]>> = {
   ),
   search: ['', '/3.0.0-beta', '/3.0.0-rc'].map((each) => `SearchQueryService${each}`),
   autocomplete: ['', '/3.0.0-beta', '/3.0.0-rc'].map((each) => `SearchAutocompleteService${each}`),
-  package: ['PackagePublish/2.0.0', 'SymbolPackagePublish/4.9.0'],
+  package: ['PackagePublish/2.0.0', SYMBOL_PUBLISH],
   'vulnerabilities/index.json': ['VulnerabilityInfo/6.7.0'],
 }
 
-export function serviceIndex(base: string): object {
+export function serviceIndex(base: string, takesSymbols: boolean): object {
   const resources = Object.entries(RESOURCES).flatMap(([path, types]) =>
-    types.map((type) => ({ '@id': `${base}/${path}`, '@type': type })),
+    types
+      .filter((type) => takesSymbols || type !== SYMBOL_PUBLISH)
+      .map((type) => ({ '@id': `${base}/${path}`, '@type': type })),
   )
   return { version: '3.0.0', resources }
 }

@@ -21,6 +21,7 @@ import { HostedPackage } from './hosted-package.js'
 import { NUGET_INDEX_READERS } from './nuget-index.js'
 import { completeId, isWanted, type SearchQuery, searchFeed } from './search.js'
 import { findPdb, findSymbolPackage } from './symbol-files.js'
+import { SymbolSupport } from './symbol-support.js'
 import {
   AdvisedRegistrations,
   upstreamVulnerabilityPage,
@@ -64,13 +65,15 @@ export async function askPackage<T>(
 /** Everything that a restore, a search, an audit and a debugger read. */
 export function readRoutes(app: FastifyInstance, parts: GatewayParts, nuspecs: ManifestCache): void {
   const baseOf = (request: FastifyRequest) => parts.url(app.prefix, request)
+  const symbols = new SymbolSupport(parts.clock)
   const advised = new AdvisedRegistrations(parts)
   const find = <T>(request: FastifyRequest<Path>, ask: (found: FeedPackage) => Promise<T>) =>
     askPackage({ parts, nuspecs, caller: parts.callerOf(request) }, request.params.id, ask)
 
-  app.get('/index.json', async (request, reply) =>
-    reply.header('cache-control', 'no-cache').send(serviceIndex(baseOf(request))),
-  )
+  app.get('/index.json', async (request, reply) => {
+    const takesSymbols = await symbols.isOffered(parts.callerOf(request))
+    return reply.header('cache-control', 'no-cache').send(serviceIndex(baseOf(request), takesSymbols))
+  })
 
   app.get<Path>('/content/:id/index.json', async (request, reply) =>
     sendDocument(request, reply, await find(request, (each) => each.versions())),

@@ -26,3 +26,6 @@ export function fileKeysAt(path: string): string[] {
   const kinds = signature.endsWith(PORTABLE_AGE) ? [true, false] : [false]
   return kinds.map((isVerified) => fileKeyOf({ name, signature, isVerified }))
 }
+
+/** The first cluster version with an index of the keys of files. */
+export const SYMBOLS_CLUSTER_VERSION = 6

@@ -8,9 +8,7 @@ import type { RegistryContext } from '../../../registry/context.js'
 import type { NewFile } from '../../../registry/publish/file-formats.js'
 import { storedFileOf } from '../../../registry/upstream/cached-contents.js'
 import { endingOf, LEGACY_SYMBOLS, NUGET, NUPKG } from '../model/nuget-format.js'
-
-/** The first cluster version with an index of the keys of files. */
-const SYMBOLS_CLUSTER_VERSION = 6
+import { SYMBOLS_CLUSTER_VERSION } from '../model/symbol-keys.js'
 
 const PUSH_FIRST =
   'push the package first. A shell does that for `dotnet nuget push out/*.nupkg`, without quotes'
