@@ -1,6 +1,4 @@
 import { Argument, InvalidArgumentError, Option } from 'commander'
-import { readPublicUrl } from '../../config/gateway-setting.js'
-import { Refusal } from '../../config/setting.js'
 import { replacesCratesIo } from '../../formats/cargo/cli/cargo-source-replacement.js'
 import { readImageLogin, writeImageLogin } from '../../formats/oci/cli/image-login.js'
 import {
@@ -14,32 +12,23 @@ import {
   winningLogin,
 } from '../../formats/oci/cli/image-tools.js'
 import { isUrl } from '../../model/address.js'
-import { hasReason, MarketplaceError } from '../../model/error.js'
-import { FORMATS } from '../../model/format.js'
-import { bareNamespace } from '../../model/typed-namespace.js'
+import { hasReason } from '../../model/error.js'
 import { looksLikeToken } from '../../trust/token-text.js'
 import { type AddCommand, example } from '../add-command.js'
 import { CommandContext, signerOfToken } from '../command-context.js'
 import { EXIT, ToldInResult } from '../exit-code.js'
 import { home, userFolder } from '../user-folder.js'
+import { askRegistry } from './ask-registry.js'
 import { askTool } from './ask-tool.js'
 import { authorityFor, defaultUrl, URL_DEFAULT, warningAboutDefault } from './default-address.js'
 import { isSameAddress } from './other-settings.js'
-import { askRegistry } from './own-names.js'
 import { projectFolder, usesOldPnpm, usesYarn1 } from './project-folder.js'
 import { copyIfReplaced } from './replaced-files.js'
 import { editFile, linesOf, readSetting, type SettingsFile } from './settings-file.js'
+import { gatewayUrl, npmScope } from './setup-arguments.js'
 import { headlineOf, type Verdict, verdictOf } from './setup-check.js'
 import { keepKey, movedToken, tokenFor } from './stored-tokens.js'
-import {
-  formatOfTool,
-  TOOLS,
-  type Tool,
-  type ToolFiles,
-  type ToolPlace,
-  toolFiles,
-  withoutToolPath,
-} from './tool-files.js'
+import { TOOLS, type Tool, type ToolFiles, type ToolPlace, toolFiles } from './tool-files.js'
 
 interface SetupOptions {
   readonly scope?: string
@@ -377,34 +366,4 @@ function print(context: CommandContext, tool: Tool, files: ToolFiles, token = 'T
     all.flatMap(({ path, lines }, at) => [...(at === 0 ? [] : ['']), `# ${path}`, ...lines]),
   )
   if (token === 'TOKEN' && !context.output.json) context.output.note(FOR_TOKEN)
-}
-
-/** Returns the address without a slash at the end. @throws INVALID_ARGUMENT */
-function gatewayUrl(given: string): string {
-  try {
-    const url = readPublicUrl(given.replace(/^sparse\+/, ''))
-    return withoutToolPath(url).replace(/\/v2$/, '')
-  } catch (error) {
-    if (!(error instanceof Refusal)) throw error
-    const meant = `http://${given}`
-    throw new MarketplaceError({
-      reason: 'INVALID_ARGUMENT',
-      field: 'URL',
-      message: `the address ${error.what}`,
-      help: /^[\w.-]+:\d+/.test(given) && URL.canParse(meant) ? `write ${meant}` : error.help,
-    })
-  }
-}
-
-/** Returns a scope with its `@`. @throws INVALID_ARGUMENT */
-function npmScope(given: string, tool: Tool | ImageTool): string {
-  const [, name] = /^@?([a-z0-9][a-z0-9._-]*)$/.exec(bareNamespace(given)) ?? []
-  const hasScopes = !isImageTool(tool) && FORMATS[formatOfTool(tool)].hasScopes
-  if (name !== undefined && hasScopes) return `@${name}`
-  throw new MarketplaceError({
-    reason: 'INVALID_ARGUMENT',
-    field: '--scope',
-    message: hasScopes ? `${JSON.stringify(given.slice(0, 40))} is not a scope` : `${tool} has no scopes`,
-    help: hasScopes ? 'write a name such as @acme' : 'leave out --scope',
-  })
 }

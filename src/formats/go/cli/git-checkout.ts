@@ -14,7 +14,7 @@ const PARTIAL_CLONE_HELP =
   'this partial clone lacks files of that commit. Make its remote reachable, or publish from a whole clone'
 
 export const REMOTE_LIMITS = {
-  /** For the list of its tags. */
+  /** How long a remote may take to list its tags. */
   answerMsMax: 20_000,
 } as const
 

@@ -1,7 +1,7 @@
 // Older plugins of sbt are in repositories with Ivy's layout. The cache holds their files under the name that they would have in Maven's,
 // so rules, reservations and takedowns cover both.
 
-/** As sbt writes it in the address of a repository. */
+/** The layout, as sbt writes it after the address of a repository. */
 export const IVY_PATTERN =
   '[organization]/[module]/(scala_[scalaVersion]/)(sbt_[sbtVersion]/)[revision]/[type]s/[artifact](-[classifier]).[ext]'
 

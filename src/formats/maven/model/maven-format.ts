@@ -69,7 +69,7 @@ export interface UpstreamListing {
   readonly snapshot?: SnapshotState | undefined
   /** Such as `20260131120000`. */
   readonly lastUpdated: string | undefined
-  /** Only of a catalog. */
+  /** Only the listing of a catalog has them. */
   readonly archetypes?: readonly Archetype[]
 }
 

@@ -10,7 +10,7 @@ const MIB = 1024 * 1024
 export const NUPKG_LIMITS = {
   /** Of the `.nuspec`. A larger readme or license is not read. */
   textBytesMax: 1 * MIB,
-  /** Of the directory of the zip. */
+  /** The size of the directory of the zip. */
   listBytesMax: 32 * MIB,
   /** Dependencies and tags beyond these are not shown. */
   dependenciesMax: 800,

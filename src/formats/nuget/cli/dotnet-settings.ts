@@ -8,7 +8,7 @@ import { rootOf } from '../../../cli/setup/xml-settings.js'
 import { quietly } from '../../../model/quietly.js'
 import { entriesIn, patternsIn } from './nuget-config.js'
 
-/** In the order in which NuGet looks for them. */
+/** The names of a settings file, in the order in which NuGet looks for them. */
 export const CONFIG_NAMES = ['nuget.config', 'NuGet.config', 'NuGet.Config'] as const
 
 export const PUBLIC_SOURCE = 'nuget.org'

@@ -26,7 +26,7 @@ export type SearchQuery = Partial<Record<'q' | 'skip' | 'take' | 'prerelease', s
 
 /** A hosted or a cached package that fits the text of a search. It may have no listed version. */
 export interface Candidate {
-  /** In lower case. */
+  /** The id of the package, in lower case. */
   readonly id: string
   readonly isHosted: boolean
   readonly description: string | undefined

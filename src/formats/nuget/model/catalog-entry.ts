@@ -34,7 +34,7 @@ export interface CatalogEntry extends Description {
 /** An advisory as a registration names it. */
 export interface Vulnerability {
   readonly advisoryUrl: string
-  /** From `0` for low to `3` for critical. */
+  /** A digit, from `0` for low to `3` for critical. */
   readonly severity: string
 }
 

@@ -19,7 +19,7 @@ const ODATA =
 const RESOURCE = /^\/(?:v3\/)?(content|registration|flatcontainer)(?:\/5-semver2|\/5|-semver2)?\//
 
 interface PackageFile {
-  /** In lower case. */
+  /** The id of the package, in lower case. */
   readonly name: string
   readonly version: string
   readonly ending: Ending
