@@ -228,6 +228,21 @@ describe('hosted', () => {
     expect(await get(pathOf(second, '.module'))).toMatch(/^404/)
   })
 
+  test('a snapshot has no signature of a file that a later build has replaced', async () => {
+    const [first, second] = ['com.acme:unsigned:1-20260101.120000-1', 'com.acme:unsigned:1-20260102.120000-2']
+    const folder = 'com/acme/unsigned/1-SNAPSHOT'
+    for (const ending of ['.jar.asc', '-linux.so.asc', '-linux.so']) await put(pathOf(first, ending), ending)
+    await Promise.all([putPom(first), putJar(first)])
+    await Promise.all([putPom(second), putJar(second)])
+    expect((await textsOf(folder, 'extension')).sort()).toEqual(['jar', 'pom', 'so', 'so.asc'])
+    expect(await get(`${folder}/unsigned-1-SNAPSHOT.jar.asc`)).toMatch(/^404/)
+    expect(await get(`${folder}/unsigned-1-SNAPSHOT-linux.so.asc`)).toBe('200 -linux.so.asc')
+    expect(await get(pathOf(first, '.jar.asc'))).toBe('200 .jar.asc')
+    await put(pathOf(second, '.jar.asc'), 'new')
+    expect(await textsOf(folder, 'extension')).toContain('jar.asc')
+    expect(await get(`${folder}/unsigned-1-SNAPSHOT.jar.asc`)).toBe('200 new')
+  })
+
   test('a jar without a build number counts at once', async () => {
     const id = 'com.acme:curl:1-SNAPSHOT'
     await putPom(id)

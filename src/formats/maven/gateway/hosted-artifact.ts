@@ -25,7 +25,14 @@ import {
 } from './metadata-document.js'
 import type { ArtifactListing } from './metadata-xml.js'
 import { formatUpdated, snapshotMetadata } from './metadata-xml.js'
-import { isFinished, isMarkedComplete, kindsIn, mayStandIn, type SnapshotBuild } from './snapshot-builds.js'
+import {
+  isFinished,
+  isMarkedComplete,
+  kindsIn,
+  mayStandIn,
+  replaceFiles,
+  type SnapshotBuild,
+} from './snapshot-builds.js'
 
 /** About what the entry of one file occupies in the cache. */
 const ENTRY_BYTES = 500
@@ -74,11 +81,13 @@ export class HostedArtifact {
       // While the main files of the last deploy are arriving, the build before it serves.
       const isArriving = before !== undefined && !isFinished(asBuild(last)) && isFinished(asBuild(before))
       const current = isArriving ? before : last
-      const files = builds.flatMap(snapshotFilesOf)
-      const served = files.filter(
-        ({ value, classifier }) => current === last || value !== versionOf(last) || classifier !== '',
-      )
-      const newest = new Map(served.map((file) => [`${file.classifier}.${file.extension}`, file]))
+      const newest = new Map<string, SnapshotFile>()
+      for (const build of builds) {
+        const served = snapshotFilesOf(build).filter(
+          ({ classifier }) => !isArriving || build !== last || classifier !== '',
+        )
+        replaceFiles(newest, new Map(served.map((file) => [`${file.classifier}.${file.extension}`, file])))
+      }
       const { timestamp, number } = defined(buildOf(versionOf(current)), 'the time of a build')
       const state = { timestamp, buildNumber: String(number), files: [...newest.values()] }
       return metadataDocument(snapshotMetadata(name, folder, state, timestamp.replace('.', '')))
@@ -204,6 +213,7 @@ async function filesOf(found: PackageAnswer): Promise<HostedFiles> {
     if (folder !== id.version && isMarkedComplete(asBuild(listed)))
       for (const [name, file] of ofSnapshot)
         if (mayStandIn(name)) byPath.set(`${folder}/${name.replace(`-${folder}`, `-${id.version}`)}`, file)
+    const ofBuild = new Map<string, HostedFile>()
     for (const { name, sha256, sizeBytes, addedAtMs } of files) {
       // A build reads the POM of each dependency too, which is no second download.
       const isCounted = kind === KINDS.pom ? name.endsWith('.pom') : !isDescriptor(name)
@@ -217,8 +227,9 @@ async function filesOf(found: PackageAnswer): Promise<HostedFiles> {
       }
       byPath.set(`${folder}/${name}`, file)
       if (folder !== id.version && !version.yanked)
-        ofSnapshot.set(snapshotNameOf(id.version, name), { ...file, mayChange: true })
+        ofBuild.set(snapshotNameOf(id.version, name), { ...file, mayChange: true })
     }
+    replaceFiles(ofSnapshot, ofBuild)
   }
   for (const [folder, files] of newest)
     for (const [name, file] of files) byPath.set(`${folder}/${name}`, file)

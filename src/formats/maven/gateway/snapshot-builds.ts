@@ -43,3 +43,12 @@ export function kindsIn({ artifactId, version, fileNames }: SnapshotBuild): File
 export function mayStandIn(name: string): boolean {
   return !name.endsWith('.module') && signedFileOf(name) === undefined
 }
+
+/** Puts the files of the next build in place of earlier ones with their names. The signature of a replaced file goes with it. */
+export function replaceFiles<T>(newest: Map<string, T>, next: ReadonlyMap<string, T>): void {
+  for (const name of newest.keys()) {
+    const signed = signedFileOf(name)
+    if (signed !== undefined && next.has(signed)) newest.delete(name)
+  }
+  for (const [name, file] of next) newest.set(name, file)
+}
