@@ -48,7 +48,7 @@ END`
 }
 
 function sbtScript(registry: string): string {
-  return `mkdir -p ~/.sbt
+  return `mkdir -p ~/.sbt/1.0
 cat > ~/.sbt/repositories <<'END'
 [repositories]
   local
@@ -56,7 +56,7 @@ cat > ~/.sbt/repositories <<'END'
   ggen-market-ivy: ${registry}, ${IVY_PATTERN}
 END
 printf '%s\\n' realm=ggen-market host=${new URL(registry).hostname} user=ci "password=$GGEN_MARKET_TOKEN" > ~/.sbt/credentials
-echo 'ThisBuild / publishTo := Some("ggen-market" at "${registry}")' > ggen-market.sbt
+echo 'publishTo := Some("ggen-market" at "${registry}")' > ~/.sbt/1.0/ggen-market.sbt
 export SBT_CREDENTIALS=$HOME/.sbt/credentials
 export SBT_OPTS="-Dsbt.override.build.repos=true -Dsbt.repository.config=$HOME/.sbt/repositories"`
 }
