@@ -285,7 +285,7 @@ describe('hosted', () => {
   test('a refusal tells the way on after a release that broke off, and for the POM from inside a jar', async () => {
     await putJar('com.acme:half:1')
     expect(await putJar('com.acme:half:1', 'built again')).toMatch(
-      /^409 .*-rf :MODULE.*yank.*outputTimestamp/,
+      /^409 .*-rf :MODULE.*yank.*outputTimestamp.*maven-jar-plugin 3\.3/,
     )
     expect(await put(pathOf('com.acme:half:1', '.pom'), pomOf('com.vendor:half:3'))).toMatch(
       /^400 .*-DpomFile/,

@@ -231,8 +231,8 @@ export class Deploys {
 function otherBytes({ reason, field, message, details }: MarketplaceError): MarketplaceError {
   const help =
     'a published file never changes. If this release broke off, deploy only its missing modules (mvn deploy -rf :MODULE), or the files of ' +
-    'its first build again. Otherwise run `ggen-market yank` for this version, and publish a higher version. With ' +
-    'project.build.outputTimestamp in the POM, every build gives the same bytes'
+    'its first build again. Otherwise run `ggen-market yank` for this version, and publish a higher version. For the ' +
+    'same bytes in every build, set project.build.outputTimestamp in the POM, and use maven-jar-plugin 3.3 or newer'
   return new MarketplaceError({ reason, field, message, help, details })
 }
 
