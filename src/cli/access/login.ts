@@ -124,7 +124,7 @@ async function login(context: CommandContext, options: LoginOptions, isNewDefaul
           `logged in as ${me.account}: ${formatRoles(me.roles)}`,
           ...(waits || invitation
             ? [
-                'next, in the folder of a project: ggen-market setup npm (or pnpm, yarn, bun, cargo, pip, uv, poetry, pdm, docker, podman, helm)',
+                'next, in the folder of a project: ggen-market setup npm (or another tool, such as cargo, pip, maven, gradle, go, dotnet or docker)',
               ]
             : []),
         ],

@@ -146,7 +146,7 @@ export function nameIsReserved({ name }: UpstreamPackageId): MarketplaceError {
     reason: 'PACKAGE_NOT_FOUND',
     field: 'name',
     message: `there is no package ${quoted(name)} here. Its name is reserved for this registry, so no other one is asked`,
-    help: 'publish it here first',
+    help: 'publish it here first. If it is a public package, an admin can free its name: ggen-market upstream unhide --help',
   })
 }
 
