@@ -8,6 +8,9 @@ import { compareValues, type Expression, holds, type ODataProperties, properties
 /** Stands for a time that an upstream does not tell. Clients need one, and take the year 1900 for unlisted. */
 const UNKNOWN_TIME = '1970-01-01T00:00:00Z'
 
+/** Each dependency repeats its framework. No client knows a longer one, so its group is left out. */
+export const FRAMEWORK_LENGTH_MAX = 256
+
 /** The properties of an entry, and their types. */
 export const ODATA_TYPES = {
   Id: 'String',
@@ -108,6 +111,7 @@ function entryOf(
 
 /** Each is `ID:RANGE:FRAMEWORK`. A framework without dependencies is `::FRAMEWORK`. */
 function dependenciesOf({ targetFramework = '', dependencies }: DependencyGroup): string[] {
+  if (targetFramework.length > FRAMEWORK_LENGTH_MAX) return []
   countExpanded(dependencies.length * targetFramework.length)
   if (dependencies.length === 0) return targetFramework === '' ? [] : [`::${targetFramework}`]
   return dependencies.map(
