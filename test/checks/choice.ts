@@ -2,7 +2,7 @@
 import type { Check, CheckRun } from './check.js'
 
 /** The listed times of one run add up to at most this. The build and the installs come on top. */
-export const BUDGET_SECONDS = 28 * 60
+export const BUDGET_SECONDS = 29 * 60
 
 export interface Candidate {
   readonly check: Check

@@ -362,7 +362,7 @@ export const CHECKS: readonly Check[] = [
       "builds with folders, logins and old plugins work after setup, and so do the manual's scripts for CI",
     command: "make maven PARTS='teams sbt ci'",
     needs: ['build-tools', 'ip', 'network'],
-    seconds: 800,
+    seconds: 450,
     guards: ['src/formats/maven', 'test/maven', 'docs/maven.md'],
   },
   {
