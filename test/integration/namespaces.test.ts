@@ -189,6 +189,24 @@ test('after --yes, the built-in rule goes on, and the advice of the refusal exte
   expect(chain?.links.at(-1)?.statement.text).toContain('extendLink')
 })
 
+test("a chain of trust names the hidden scope of its signer's token, and none of another token", async () => {
+  const maven = FIXTURES.find(({ id }) => id === 'maven') as Fixture
+  for (const name of ['shown', 'veiled']) await createNamespace(name)
+  await site.command('token create mixed --service --role reader --scope npm:@veiled/merger')
+  await publish(maven, await service('mixed', '@shown --scope @veiled'), 'shown')
+  await site.command('access restrict @veiled')
+  const outsider = await service('shown-ci', '@shown')
+  const { name, version } = parsePackageId(`${maven.name('shown')}@1.0.1`)
+  const answer = await outsider('/ggen.marketplace.v1.TrustService/GetTrustChain', {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ id: { name, version } }),
+  })
+  const chain = await answer.text()
+  expect(chain).toContain('createServiceToken')
+  expect(chain).not.toContain('merger')
+})
+
 test('a grant names the token that it leaves out, and its advice makes one for both scopes', async () => {
   for (const name of ['front', 'wages']) await createNamespace(name)
   await site.command('access restrict @wages')

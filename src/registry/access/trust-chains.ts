@@ -58,11 +58,11 @@ export class TrustChains {
       if (indexes.length > this.linksMax) throw tooLong(version, indexes.length, this.linksMax)
       const found = await Promise.all(indexes.map((at) => view.access.listAccessChanges(at - 1, 1)))
       const all = found.flat()
-      const visible = all.filter((change) => isVisibleChange(view.visibility, change))
-      // A change that names a hidden scope is sent only if the proof needs it, such as the invitation of the signer.
-      for (const changes of visible.length < all.length ? [visible, all] : [all])
-        if (signers.some(({ publicKey }) => proves(changes, { ...signing, publicKey })))
-          return { index, changes, ownerKeyIds: [] }
+      const hidden = all.filter((change) => !isVisibleChange(view.visibility, change))
+      const changes = leastRevealingProof(all, hidden, (some) =>
+        signers.some(({ publicKey }) => proves(some, { ...signing, publicKey })),
+      )
+      if (changes !== undefined) return { index, changes, ownerKeyIds: [] }
     }
     return { index, changes: [], ownerKeyIds: keyIds }
   }
@@ -90,6 +90,32 @@ export class TrustChains {
     const signed = unlessRefused(() => readSignedChange(statement.text, this.#clusterId))
     return signed && { index, changedAtMs, signer: keyIdOf(statement.publicKey), change: signed.change }
   }
+}
+
+/**
+ * Leaves out each change that names a hidden scope, unless the proof needs it, as it needs the invitation of the signer. It tries halves, so
+ * that a long chain is replayed only a few times.
+ * @returns undefined if the changes prove nothing
+ */
+function leastRevealingProof(
+  all: readonly RecordedChange[],
+  hidden: readonly RecordedChange[],
+  isProof: (changes: readonly RecordedChange[]) => boolean,
+): readonly RecordedChange[] | undefined {
+  const without = (changes: readonly RecordedChange[], some: readonly RecordedChange[]) => {
+    const omitted = new Set(some)
+    return changes.filter((each) => !omitted.has(each))
+  }
+  const reduce = (proof: readonly RecordedChange[], candidates: readonly RecordedChange[]): typeof proof => {
+    const shorter = without(proof, candidates)
+    if (isProof(shorter)) return shorter
+    if (candidates.length <= 1) return proof
+    const middle = candidates.length >> 1
+    return reduce(reduce(proof, candidates.slice(0, middle)), candidates.slice(middle))
+  }
+  const visible = without(all, hidden)
+  if (isProof(visible)) return visible
+  return hidden.length > 0 && isProof(all) ? reduce(all, hidden) : undefined
 }
 
 /**
