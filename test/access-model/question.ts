@@ -106,19 +106,26 @@ export function disagreementOf(
   return mustLookAbsent && status === 403 ? 'a hidden package does not look absent' : undefined
 }
 
-/** Returns a package that the caller may not read, and of which an answer tells more than its request did. */
+/**
+ * Returns a package that the caller may not read, and of which an answer tells more than its request did.
+ * @param toldScopes whose names this answer may have
+ */
 export function leakOf(
   world: World,
   caller: string,
   samples: Iterable<Sample>,
-  sent: string,
+  { sent, toldScopes = [] }: { readonly sent: string; readonly toldScopes?: readonly string[] | undefined },
   { text }: Answer,
 ): string | undefined {
   for (const sample of samples) {
     const { name } = sample
     if (!world.packages.has(name) || mayRead(world, caller, name)) continue
     const isOwnScope = world.credentials.get(caller)?.limits?.some(({ scope }) => scope === name)
-    const secrets = [isOwnScope ? undefined : wordOf(name), sample.text, sample.sha256]
+    const secrets = [
+      isOwnScope || toldScopes.includes(name) ? undefined : wordOf(name),
+      sample.text,
+      sample.sha256,
+    ]
     if (secrets.some((secret) => secret !== undefined && text.includes(secret) && !sent.includes(secret)))
       return name
   }

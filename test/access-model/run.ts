@@ -35,6 +35,8 @@ class Player {
   readonly #world = newWorld()
   /** The first version of each name. */
   readonly #samples = new Map<string, Sample>()
+  /** The scopes of the tokens that have published each name. */
+  readonly #signerScopes = new Map<string, string[]>()
   #versions = 0
   #isSearchBehind = false
 
@@ -66,7 +68,13 @@ class Player {
     const allowed = wasAllowed(question, sample, answer)
     this.coverage?.countAnswer(this.#world, question, allowed)
     applyQuestion(this.#world, question)
+    if (probe.kind === 'publish' && allowed) this.#noteSigner(question)
     if (probe.kind === 'change' || (probe.kind === 'publish' && allowed)) this.#isSearchBehind = true
+  }
+
+  #noteSigner({ caller, name }: Question): void {
+    const scopes = this.#world.credentials.get(caller)?.limits?.map(({ scope }) => scope) ?? []
+    this.#signerScopes.set(name, [...(this.#signerScopes.get(name) ?? []), ...scopes])
   }
 
   async #sampleFor({ probe, name }: Question): Promise<Sample> {
@@ -91,7 +99,9 @@ class Player {
       )
       // A compressed upload names its package too.
       const sent = `${request.path} ${request.body} ${probe.kind === 'publish' ? name : ''}`
-      const leak = leakOf(this.#world, caller, this.#samples.values(), sent, answer)
+      // A chain of trust has the signed token of the publisher: see "What a reader can still learn" in the manual.
+      const toldScopes = route.endsWith('GetTrustChain') ? this.#signerScopes.get(name) : undefined
+      const leak = leakOf(this.#world, caller, this.#samples.values(), { sent, toldScopes }, answer)
       if (leak !== undefined)
         throw wrongAnswer(`the answer tells of ${leak}, which the caller may not read`, answer)
       return answer
