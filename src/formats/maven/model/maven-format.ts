@@ -69,7 +69,7 @@ export interface UpstreamListing {
   readonly snapshot?: SnapshotState | undefined
   /** Such as `20260131120000`. */
   readonly lastUpdated: string | undefined
-  /** Only the listing of a catalog has them. */
+  /** The archetypes that `archetype-catalog.xml` lists. The listings of groups and artifacts have none. */
   readonly archetypes?: readonly Archetype[]
 }
 

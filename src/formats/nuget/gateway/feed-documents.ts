@@ -72,7 +72,10 @@ export function registrationDocument(base: string, id: string, entries: readonly
   return renderedDocument(JSON_TYPE, JSON.stringify({ '@id': url, count: pages.length, items: pages }))
 }
 
-/** Only a reader of content may call it. */
+/**
+ * Unpacks and parses the registration index of a package, and collects the leaves of all its pages, one for each version.
+ * Its cost grows with the content, so only a reader of content may call it, under a budget.
+ */
 export function parseRegistration(compressed: Uint8Array): {
   readonly registration: object
   readonly leaves: readonly Leaf[]
